@@ -11,8 +11,8 @@ import { nodeAddress, nodeName } from "./talos/node";
 import { type Cluster, type Records, recordsOf } from "./talos/records";
 import { updateRecords } from "./talos/updateRecords";
 
-const apiServerPort = 6_443;
-const machineApiPort = 50_000;
+const apiServerPort = 6443;
+const machineApiPort = 50000;
 
 /** Short, because the wait blocks the supervisor's event loop. */
 const lockWaitMilliseconds = 200;

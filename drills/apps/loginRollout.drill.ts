@@ -18,7 +18,7 @@ const sections = {
       name: "wiki",
       image: "registry.example.org/wiki:1.0.0",
       site: "home",
-      port: 8_080,
+      port: 8080,
       hostname: "wiki.example.org",
       login: "proxy",
     },

@@ -31,7 +31,7 @@ function withApps(stackFile: string, api: JsonObject): string {
       image: "ghcr.io/me/api:1.0.0",
       site: "home",
       user: 1_000,
-      port: 3_000,
+      port: 3000,
       secrets: { KEY: { generate: 32 } },
       ...api,
     },

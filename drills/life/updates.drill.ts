@@ -28,7 +28,7 @@ const app = (name: string, version: string, volumes: JsonObject): JsonObject => 
   image: `ghcr.io/me/${name}:${version}`,
   site: "home",
   user: 1_000,
-  port: 8_080,
+  port: 8080,
   hostname: `${name}.example.org`,
   volumes,
 });

@@ -27,7 +27,7 @@ export const app = (name: string, site: string): JsonObject => ({
   name,
   site,
   image: "registry.example.org/notes:1.0.0",
-  port: 8_080,
+  port: 8080,
   user: 1_000,
   volumes: { "/data": 10 },
   secrets: { SESSION_KEY: { generate: 48 } },

@@ -9,7 +9,7 @@ const models: FeatureLab = {
         apiVersion: "v1",
         kind: "Service",
         metadata: { name: "harbor", namespace },
-        spec: { ports: [{ name: "http", port: 80, targetPort: 8_080 }] },
+        spec: { ports: [{ name: "http", port: 80, targetPort: 8080 }] },
       },
     ],
   },

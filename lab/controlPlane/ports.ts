@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 
 /** Below the range of the kernel, which could assign a port to another process before ours listens on it. */
-const [firstPort, lastPort] = [20_000, 32_000];
+const [firstPort, lastPort] = [20000, 32000];
 
 async function isFree(port: number): Promise<boolean> {
   const server = createServer().listen(port, "127.0.0.1");

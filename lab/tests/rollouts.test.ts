@@ -72,7 +72,7 @@ function withLogin(name: string): Sections {
   const app = {
     image: "ghcr.io/me/app:1.0.0",
     user: 1_000,
-    port: 8_080,
+    port: 8080,
     site: textAt(nodes[0], "site"),
   };
   const apps = [

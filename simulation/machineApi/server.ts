@@ -124,7 +124,7 @@ export function serveMachineApi(
   address: string,
   credentials: ServerCredentials,
   members: Members,
-  port = 50_000,
+  port = 50000,
   operations?: Partial<MachineOperations>,
 ): Promise<Listener> {
   const server = http2.createSecureServer({

@@ -3,7 +3,7 @@ import type { Machine } from "../machine";
 import type { Network } from "./network";
 
 /** Talos' fixed WireGuard port. */
-const kubeSpanPort = 51_820;
+const kubeSpanPort = 51820;
 
 export interface KubeSpanSettings {
   readonly isEnabled: boolean;

@@ -7,7 +7,7 @@ import type { TalosFaults } from "./faults";
 import { gpuModule } from "./node";
 import type { InstalledMachine, Records, Service } from "./records";
 
-const trustdPort = 50_001;
+const trustdPort = 50001;
 
 /** The services that a machine waits for at each boot. */
 export const allServices: readonly Service[] = ["apid", "kubelet", "etcd", "extensions"];

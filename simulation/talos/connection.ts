@@ -8,7 +8,7 @@ import { TalosFaults } from "./faults";
 import { type InstalledMachine, recordsOf } from "./records";
 import { connectionError, rpcError } from "./rpcError";
 
-const apiPort = 50_000;
+const apiPort = 50000;
 
 /** Client credentials for the Talos API, base64-encoded PEM. */
 export interface ClientConfiguration {

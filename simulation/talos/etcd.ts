@@ -4,7 +4,7 @@ import type { Network } from "../network/network";
 import type { Cluster, EtcdEvent, EtcdMember, InstalledMachine } from "./records";
 import { quorumOf } from "./quorum";
 
-const peerPort = 2_380;
+const peerPort = 2380;
 
 /** An existing machine that is configured for the cluster. */
 export interface Participant extends MeshMember {

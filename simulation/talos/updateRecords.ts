@@ -11,7 +11,7 @@ import { TalosFaults } from "./faults";
 import { nodeAddress, nodeName, simulatedNode } from "./node";
 import { type Cluster, type InstalledMachine, type Records, recordsOf } from "./records";
 
-const apiServerPort = 6_443;
+const apiServerPort = 6443;
 /** Kind of the object that stores the number of replayed power events. */
 const replayedEventsKind = "talos power events observed";
 

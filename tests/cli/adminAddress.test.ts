@@ -61,23 +61,23 @@ describe("a failed connection", () => {
     );
 
   it("names the address of this machine if adminCidrs lacks it", async () => {
-    expect(await explained({}, server, 6_443)).toMatch(
+    expect(await explained({}, server, 6443)).toMatch(
       `hybrid:network.adminCidrs: expected the public address of this machine, ${publicAddress}, got 5.6.7.1/32`,
     );
-    expect(await explained({ kubernetesCidrs: ["5.6.7.0/24"] }, server, 50_000)).toBeDefined();
+    expect(await explained({ kubernetesCidrs: ["5.6.7.0/24"] }, server, 50000)).toBeDefined();
   });
 
   it("is not blamed on an address that the firewall admits", async () => {
     expect(
-      await explained({ adminCidrs: ["2001:db8::/32", "5.6.7.0/24"] }, server, 50_000),
+      await explained({ adminCidrs: ["2001:db8::/32", "5.6.7.0/24"] }, server, 50000),
     ).toBeUndefined();
-    expect(await explained({ kubernetesCidrs: ["5.6.7.0/24"] }, server, 6_443)).toBeUndefined();
+    expect(await explained({ kubernetesCidrs: ["5.6.7.0/24"] }, server, 6443)).toBeUndefined();
   });
 
   it("needs no lookup if no firewall is in its way", async () => {
-    expect(await explained({}, homeNode().address, 6_443)).toBeUndefined();
+    expect(await explained({}, homeNode().address, 6443)).toBeUndefined();
     expect(await explained({}, server, 443)).toBeUndefined();
-    expect(await explained({}, server, 6_443, [homeNode()])).toBeUndefined();
+    expect(await explained({}, server, 6443, [homeNode()])).toBeUndefined();
     expect(world().requests).toEqual([]);
   });
 
@@ -115,19 +115,19 @@ describe("a failed connection", () => {
   it.each<[string, number, () => Promise<unknown>]>([
     [
       "the Kubernetes client",
-      6_443,
+      6443,
       () =>
         new Connection(`https://${server}:6443`, {})
           .ask({ method: "GET", path: "/" })
           .catch(String),
     ],
-    ["the probe of an API server", 6_443, () => probeApiServer(server, credentials)],
+    ["the probe of an API server", 6443, () => probeApiServer(server, credentials)],
     [
       "the Talos client",
-      50_000,
+      50000,
       () => callTalos(server, credentials, "/machine.MachineService/Version", new Uint8Array()),
     ],
-    ["the doctor", 50_000, () => connectionError(server, 50_000)],
+    ["the doctor", 50000, () => connectionError(server, 50000)],
   ])("of %s is noted", async (_, port, connect) => {
     await connect();
     expect(takeFailedConnections()).toEqual([{ host: server, port }]);
@@ -139,7 +139,7 @@ describe("a failed connection", () => {
     jest.replaceProperty(process, "env", world().env);
     const machine = fakeMachine();
     const command = fakeContext({ directory, stack: "main" }, machine);
-    const connect = async (): Promise<number> => ((await connectionError(server, 6_443)) ? 1 : 0);
+    const connect = async (): Promise<number> => ((await connectionError(server, 6443)) ? 1 : 0);
     try {
       expect([await withAddressNote(command, () => 1), world().requests]).toEqual([1, []]);
       expect(await withAddressNote(command, connect)).toBe(1);

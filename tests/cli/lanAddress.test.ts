@@ -13,11 +13,11 @@ import { StatusCluster } from "../support/statusCluster";
 
 const own = { image: "ghcr.io/me/app:1.9.0", access: "home" };
 const apps = [
-  { use: "jellyfin", access: "home", node: "home-1", ports: [{ port: 8_096, publish: true }] },
-  { ...own, name: "notes", ports: [{ port: 3_001, publish: true }] },
-  { ...own, name: "mqtt", node: "home-0", ports: [{ port: 1_883, publish: true }] },
-  { ...own, name: "closed", port: 8_080 },
-  { ...own, name: "game", ports: [{ port: 25_565, publish: true }] },
+  { use: "jellyfin", access: "home", node: "home-1", ports: [{ port: 8096, publish: true }] },
+  { ...own, name: "notes", ports: [{ port: 3001, publish: true }] },
+  { ...own, name: "mqtt", node: "home-0", ports: [{ port: 1883, publish: true }] },
+  { ...own, name: "closed", port: 8080 },
+  { ...own, name: "game", ports: [{ port: 25565, publish: true }] },
 ];
 const gateway = { address: "10.0.3.19" };
 const sections = Object.entries({ ...exampleInput("home"), gateway, apps }).map(

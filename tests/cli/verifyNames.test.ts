@@ -23,7 +23,7 @@ const app = (label: string, more: object = {}) => ({
   name: label,
   image: "ghcr.io/me/app:1.0",
   site: "home",
-  port: 8_080,
+  port: 8080,
   hostname: `${label}.example.org`,
   ...more,
 });

@@ -88,7 +88,7 @@ describe("an application that may connect to the internet", () => {
     const { network, pod } = await cluster([client], { inference, gateway });
     const proxy = { namespace: inferenceNamespace, labels: inferenceLabels };
     expect(network.callsRoute(pod("client"), proxy, proxyPort)).toEqual(works);
-    expect(network.connects(pod("client"), proxy, 11_434)).toBe(false);
+    expect(network.connects(pod("client"), proxy, 11434)).toBe(false);
     expect(network.connects(pod("client"), { ...proxy, labels: {} }, proxyPort)).toBe(false);
   });
 });
@@ -99,7 +99,7 @@ describe("an application with a list of hosts", () => {
     expect(network.callsRoute(pod("client"), pod("login"), 9000)).toEqual(works);
     expect(network.callsRoute(pod("client"), pod("s3"), 8333)).toEqual(deniedOnOwnNode);
     expect(network.connects(pod("client"), pod("login"), 9000)).toBe(false);
-    expect(network.connects(pod("client"), { entity: "remote-node" }, 50_000)).toBe(false);
+    expect(network.connects(pod("client"), { entity: "remote-node" }, 50000)).toBe(false);
     const outside = { entity: "world", address: "198.51.100.1" } as const;
     expect(network.connects(pod("client"), outside, 443)).toBe(false);
   });

@@ -22,7 +22,7 @@ const extending = (key: string, extension: AppExtension): Feature =>
 const proxy = {
   name: "door",
   image: "ghcr.io/me/door:1.0.0",
-  port: 4_180,
+  port: 4180,
   memoryMiB: 32,
   secrets: { COOKIE: { name: "door", key: "cookie" } },
 };
@@ -30,7 +30,7 @@ const features = {
   store: extending("stored", {
     env: { STORE_HOST: "store.store", STORE_NAME: "pa$$" },
     secrets: { STORE_PASSWORD: { name: "store", key: "password" } },
-    egress: [{ namespace: "store", labels: { app: "store" }, port: 5_432 }],
+    egress: [{ namespace: "store", labels: { app: "store" }, port: 5432 }],
     objects: [
       { apiVersion: "external-secrets.io/v1", kind: "ExternalSecret", metadata: { name: "store" } },
     ],
@@ -42,7 +42,7 @@ const blog = {
   name: "blog",
   image: "ghcr.io/me/blog:1.4.2",
   site: "vps",
-  port: 8_080,
+  port: 8080,
   hostname: "blog.example.org",
 };
 const caller = { name: "caller", image: blog.image, site: "home", calls: ["blog"] };
@@ -104,7 +104,7 @@ describe("a proxy in front", () => {
     const { one, containers } = await resourcesOf({ guarded: true });
     const toPorts = [{ ports: [{ port: "4180", protocol: "TCP" }] }];
     expect(objectsAt(one("Service"), "spec", "ports")).toMatchObject([
-      { port: 80, targetPort: 4_180 },
+      { port: 80, targetPort: 4180 },
     ]);
     expect(objectsAt(one("CiliumNetworkPolicy"), "spec", "ingress")).toMatchObject([
       { fromEntities: ["ingress"], toPorts },
@@ -114,8 +114,8 @@ describe("a proxy in front", () => {
       },
     ]);
     expect(containers).toMatchObject([
-      { name: "blog", readinessProbe: { tcpSocket: { port: 8_080 } } },
-      { name: "door", env: [{ name: "COOKIE" }], readinessProbe: { tcpSocket: { port: 4_180 } } },
+      { name: "blog", readinessProbe: { tcpSocket: { port: 8080 } } },
+      { name: "door", env: [{ name: "COOKIE" }], readinessProbe: { tcpSocket: { port: 4180 } } },
     ]);
   });
 
@@ -127,11 +127,11 @@ describe("a proxy in front", () => {
 
 it.each([
   [
-    { guarded: true, port: 4_180 },
+    { guarded: true, port: 4180 },
     "apps[0].port: expected another port, got 4180, on which the proxy of hybrid:door listens",
   ],
   [
-    { guarded: true, ports: [4_180] },
+    { guarded: true, ports: [4180] },
     "apps[0].ports: expected another port, got 4180, on which the proxy of hybrid:door listens",
   ],
   [

@@ -20,7 +20,7 @@ import { record } from "../support/record";
 import { settings as settingsWith } from "../support/settings";
 
 const base = { name: "a", image: "a:1", site: "home" } as const;
-const web = { port: 8_080, hostname: "a.example.org" };
+const web = { port: 8080, hostname: "a.example.org" };
 
 async function rendered(...apps: readonly Partial<AppInput>[]) {
   const settings = settingsWith({ apps: apps.map((app) => ({ ...base, ...app })) });
@@ -115,7 +115,7 @@ it("a template keeps any text and any value as it is", () => {
 
 describe("a VPN", () => {
   it("leaves the pod no other way to the internet, and only Gluetun its capability", async () => {
-    const vpn = { provider: "custom", protocol: "tcp", port: 1_194 } as const;
+    const vpn = { provider: "custom", protocol: "tcp", port: 1194 } as const;
     const { all, containers, variables } = await rendered(
       {
         ...web,
@@ -130,8 +130,8 @@ describe("a VPN", () => {
     const pod = { namespace: "a", labels: {} };
     const reaches = (address: string, port: number): boolean =>
       policies.connects(pod, { entity: "world", address, name: "example.net" }, port);
-    expect([reaches("198.51.100.7", 1_194), reaches("10.2.0.9", 443)]).toEqual([true, true]);
-    expect([reaches("198.51.100.7", 443), reaches("10.2.0.1", 1_194)]).toEqual([false, false]);
+    expect([reaches("198.51.100.7", 1194), reaches("10.2.0.9", 443)]).toEqual([true, true]);
+    expect([reaches("198.51.100.7", 443), reaches("10.2.0.1", 1194)]).toEqual([false, false]);
     expect(policies.connects(pod, { entity: "host" }, 443)).toBe(false);
     expect(policies.connects(pod, { namespace: "b", labels: {} }, 80)).toBe(true);
     const [dns] = objectsAt(all("CiliumNetworkPolicy")[0], "spec", "egress");
@@ -150,7 +150,7 @@ describe("a VPN", () => {
 
   it.each([
     [{ provider: "airvpn" }, "1637", undefined],
-    [{ provider: "protonvpn", port: 51_820 }, "51820", undefined],
+    [{ provider: "protonvpn", port: 51820 }, "51820", undefined],
     [{ provider: "mullvad", port: 53 }, "53", "53"],
     [{ provider: "custom", env: { WIREGUARD_ENDPOINT_PORT: 500 } }, "500", "500"],
   ])("%j has one port in Gluetun and in the policy", async (vpn, port, variable) => {
@@ -163,9 +163,9 @@ describe("a VPN", () => {
 });
 
 describe("routes", () => {
-  const routes = { "/static/": 80, "/static/live": 9_000 };
+  const routes = { "/static/": 80, "/static/live": 9000 };
 
-  it.each([8_080, 9_000])("get HTTP/2 only at the grpcPort %i", async (grpcPort) => {
+  it.each([8080, 9000])("get HTTP/2 only at the grpcPort %i", async (grpcPort) => {
     const { all } = await rendered({ ...web, routes, grpcPort });
     const ports = all("Service").flatMap((one) => objectsAt(one, "spec", "ports"));
     expect(ports.filter((one) => "appProtocol" in one)).toMatchObject([
@@ -181,12 +181,12 @@ describe("routes", () => {
       const target = objectsAt(service, "spec", "ports").find((one) => one["port"] === port);
       return [textAt(objectsAt(rule, "matches")[0], "path", "value"), target?.["targetPort"]];
     });
-    expect(Object.fromEntries(rules)).toEqual({ "/": 8_080, "/static": 80, "/static/live": 9_000 });
+    expect(Object.fromEntries(rules)).toEqual({ "/": 8080, "/static": 80, "/static/live": 9000 });
     const policies = new CiliumPolicies(all("CiliumNetworkPolicy"));
     const backend = { namespace: "a", labels: { "app.kubernetes.io/name": "a" } };
     const call = (port: number) =>
       policies.callsRoute({ namespace: "b", labels: {} }, backend, port);
-    expect([80, 9_000, 81].map((port) => call(port).join())).toEqual([
+    expect([80, 9000, 81].map((port) => call(port).join())).toEqual([
       "200,200",
       "200,200",
       "403,503",
@@ -201,15 +201,15 @@ describe("routes", () => {
 });
 
 it("a port range is one rule of the firewall and of the policy, and all ports of the Service", async () => {
-  const ports = [{ port: 10_000, to: 10_002, protocol: "udp" as const, publish: 20_000 }];
+  const ports = [{ port: 10000, to: 10002, protocol: "udp" as const, publish: 20000 }];
   const { all, settings } = await rendered({ ports });
   const rules = firewallRules({ ...settings.network, publishedPorts: publishedPorts(settings) });
   expect(rules.at(-1)).toMatchObject({ port: "20000-20002", protocol: "udp" });
   expect(objectsAt(all("Service")[1], "spec", "ports")).toMatchObject(
-    [0, 1, 2].map((offset) => ({ port: 20_000 + offset, targetPort: 10_000 + offset })),
+    [0, 1, 2].map((offset) => ({ port: 20000 + offset, targetPort: 10000 + offset })),
   );
   expect(objectsAt(all("CiliumNetworkPolicy")[0], "spec", "ingress")).toMatchObject([
-    { toPorts: [{ ports: [{ port: "10000", endPort: 10_002, protocol: "UDP" }] }] },
+    { toPorts: [{ ports: [{ port: "10000", endPort: 10002, protocol: "UDP" }] }] },
   ]);
 });
 

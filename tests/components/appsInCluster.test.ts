@@ -173,7 +173,7 @@ describe("the owner's TypeScript", () => {
   });
 
   it.each([
-    [{ ...blog, port: 70_000 }, /port: expected .* got 70000/],
+    [{ ...blog, port: 70000 }, /port: expected .* got 70000/],
     [{ name: "blog" }, /image: is missing.*\n.*site: is missing/],
   ])("gets the messages of the stack file for %j", (app, message) => {
     expect(() => declareApp(app, settingsWith())).toThrow(message);

@@ -50,14 +50,14 @@ const maps: AppInput = {
   name: "maps",
   image: "example.org/maps:1",
   user: 1_000,
-  port: 8_080,
+  port: 8080,
   podSecurity: "baseline",
   sqlite: ["/data/*.db"],
   secrets: { PASSWORD: generated },
   templates: { "/run/secrets/db": "$(PASSWORD)" },
   containers: [side],
 };
-const mongo: AppInput = { ...common, name: "mongo", image: "mongo:8", ports: [{ port: 27_017 }] };
+const mongo: AppInput = { ...common, name: "mongo", image: "mongo:8", ports: [{ port: 27017 }] };
 const dumped: AppInput = {
   ...mongo,
   secrets: { PASSWORD: generated, OTHER: generated },
@@ -87,12 +87,12 @@ describe("a database server", () => {
   });
 
   it.each<[Partial<AppInput>, number]>([
-    [{}, 5_432],
-    [{ env: { PGPORT: 5_433 } }, 5_433],
-    [{ args: ["-c", "port=5434"] }, 5_434],
-    [{ args: ["-p", "5435"] }, 5_435],
-    [{ ports: [{ port: 5_436 }] }, 5_436],
-    [{ env: { REPORT: "1" }, ports: [{ port: 9_187 }, { port: 5_432 }] }, 5_432],
+    [{}, 5432],
+    [{ env: { PGPORT: 5433 } }, 5433],
+    [{ args: ["-c", "port=5434"] }, 5434],
+    [{ args: ["-p", "5435"] }, 5435],
+    [{ ports: [{ port: 5436 }] }, 5436],
+    [{ env: { REPORT: "1" }, ports: [{ port: 9187 }, { port: 5432 }] }, 5432],
   ])("with %j has the port %d", (keys, port) => {
     const [server] = databaseServersOf(resolved({ ...common, image: "postgres:17", ...keys }));
     expect(server?.port).toBe(port);
@@ -201,12 +201,12 @@ describe("the pod of a backup", () => {
       );
       return client && server && network.connects(client, server, port);
     };
-    expect(connects("db/backup", "db/db", 3_306)).toBe(true);
-    expect(connects("maps/backup", "maps/maps", 5_432)).toBe(true);
-    expect(connects("mongo/backup", "mongo/mongo", 27_017)).toBe(true);
-    expect(connects("maps/backup", "maps/maps", 8_080)).toBe(false);
-    expect(connects("maps/backup", "db/db", 3_306)).toBe(false);
-    expect(connects("maps/maps", "db/db", 3_306)).toBe(false);
+    expect(connects("db/backup", "db/db", 3306)).toBe(true);
+    expect(connects("maps/backup", "maps/maps", 5432)).toBe(true);
+    expect(connects("mongo/backup", "mongo/mongo", 27017)).toBe(true);
+    expect(connects("maps/backup", "maps/maps", 8080)).toBe(false);
+    expect(connects("maps/backup", "db/db", 3306)).toBe(false);
+    expect(connects("maps/maps", "db/db", 3306)).toBe(false);
     const services = objects.filter(({ kind }) => kind === "Service");
     expect(services.map((one) => textAt(one, "metadata", "name"))).toContain("maps-backup");
   });

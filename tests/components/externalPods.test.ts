@@ -8,7 +8,7 @@ import { problemsWith } from "../support/plannedFeatures";
 import { unwrapSecret } from "../support/record";
 import type { Request } from "../support/recordProgram";
 
-const entry = { name: "wiki", workloads: "external", site: "home", port: 3_000 };
+const entry = { name: "wiki", workloads: "external", site: "home", port: 3000 };
 const selector = { app: "web" };
 const apps = [
   {
@@ -77,7 +77,7 @@ it("creates no workload, leaves its name to a chart, and keeps the namespace", (
   ]);
   expect(behind("wiki", "hybrid-http")).toMatchObject([
     { labels: { "app.kubernetes.io/name": "wiki" } },
-    3_000,
+    3000,
   ]);
   const namespace = requests.find(
     ({ type, name }) => type.endsWith(":Namespace") && name.endsWith("-app-wiki"),

@@ -239,7 +239,7 @@ describe("MariaDB object", () => {
       "custom liveness and startup probes",
       {
         replication: { enabled: false, standaloneProbes: true },
-        startupProbe: { httpGet: { path: "/liveness", port: 5_566 } },
+        startupProbe: { httpGet: { path: "/liveness", port: 5566 } },
         livenessProbe: { exec: { command: livenessCommand } },
       },
     ],
@@ -313,7 +313,7 @@ describe("MariaDB object", () => {
     expect(specOf(named(recording, "dns-galera-local"))).toEqual({
       clusterIP: "10.96.0.11",
       selector: { "app.kubernetes.io/name": "mariadb", "app.kubernetes.io/instance": "galera" },
-      ports: [{ name: "mariadb", port: 3_306, targetPort: 3_306 }],
+      ports: [{ name: "mariadb", port: 3306, targetPort: 3306 }],
       internalTrafficPolicy: "Local",
       publishNotReadyAddresses: true,
     });
@@ -355,7 +355,7 @@ describe("PowerDNS Deployments", () => {
       expect(container(name)["ports"]).toEqual(
         ["UDP", "TCP"].map((protocol) => ({
           name: `dns-${protocol.toLowerCase()}`,
-          containerPort: 5_353,
+          containerPort: 5353,
           protocol,
         })),
       );
@@ -366,7 +366,7 @@ describe("PowerDNS Deployments", () => {
         spec: {
           selector: { "hybrid.cluster/node": `talos-vps-cp-${index}` },
           externalIPs: [`192.0.2.${index + 1}`],
-          ports: ["UDP", "TCP"].map((protocol) => ({ protocol, port: 53, targetPort: 5_353 })),
+          ports: ["UDP", "TCP"].map((protocol) => ({ protocol, port: 53, targetPort: 5353 })),
           publishNotReadyAddresses: true,
         },
       });
@@ -586,8 +586,8 @@ describe("network policies", () => {
       [
         "pdns-servers",
         [
-          { protocol: "UDP", port: 5_353 },
-          { protocol: "TCP", port: 5_353 },
+          { protocol: "UDP", port: 5353 },
+          { protocol: "TCP", port: 5353 },
         ],
       ],
     ]);
@@ -596,7 +596,7 @@ describe("network policies", () => {
   it("allow only the operator, ExternalDNS, the webhook and signing jobs to reach the API", () => {
     const [rule, ...others] = rulesOf("pdns-api");
     expect(others).toEqual([]);
-    expect(rule?.ports.map(({ port }) => port)).toEqual([8_081]);
+    expect(rule?.ports.map(({ port }) => port)).toEqual([8081]);
     expect(JSON.stringify(rule?.from)).toMatch(
       /powerdns-operator.*external-dns.*cert-manager-webhook-pdns.*zone-signing/,
     );
@@ -604,7 +604,7 @@ describe("network policies", () => {
 
   it("allow only Galera pods to reach the replication ports", () => {
     const replication = rulesOf("galera").filter(({ ports }) =>
-      ports.some(({ port }) => [4_567, 4_568, 4_444].includes(port)),
+      ports.some(({ port }) => [4567, 4568, 4444].includes(port)),
     );
     expect(replication.map(({ from }) => from)).toEqual([
       [

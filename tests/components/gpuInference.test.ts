@@ -66,8 +66,8 @@ describe("GpuInference", () => {
   it("routes the Service and the HTTPRoute only to the proxy", () => {
     const ports = objectsAt(only("Service"), "spec", "ports");
     expect(ports.map(({ port, targetPort }) => [port, targetPort])).toEqual([
-      [80, 8_080],
-      [9_113, 9_113],
+      [80, 8080],
+      [9113, 9113],
     ]);
     const route = only("HTTPRoute");
     expect(valueAt(route, "spec")).toMatchObject({
@@ -97,8 +97,8 @@ describe("GpuInference", () => {
 
   it("checks the readiness of the model server through the proxy", () => {
     const [server, proxy] = containersOf(only("Deployment"));
-    expect(valueAt(proxy, "readinessProbe", "httpGet")).toEqual({ path: "/readyz", port: 8_080 });
-    expect(valueAt(proxy, "livenessProbe", "httpGet")).toEqual({ path: "/healthz", port: 8_080 });
+    expect(valueAt(proxy, "readinessProbe", "httpGet")).toEqual({ path: "/readyz", port: 8080 });
+    expect(valueAt(proxy, "livenessProbe", "httpGet")).toEqual({ path: "/healthz", port: 8080 });
     expect(valueAt(server, "livenessProbe", "exec")).toEqual({ command: ["ollama", "ps"] });
   });
 
@@ -129,7 +129,7 @@ describe("GpuInference", () => {
     const ports = specs.flatMap((spec) =>
       objectsAt(spec, "ingress").flatMap((rule) => objectsAt(rule, "ports")),
     );
-    expect(ports.map(({ port }) => port)).toEqual([8_080, 9_113]);
+    expect(ports.map(({ port }) => port)).toEqual([8080, 9113]);
     const blocks = specs.flatMap((spec) =>
       objectsAt(spec, "egress").flatMap((rule) =>
         objectsAt(rule, "to").flatMap((to) => valueAt(to, "ipBlock") ?? []),

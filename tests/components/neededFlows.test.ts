@@ -73,7 +73,7 @@ describe.each(completeNames)("the complete example %s", (name) => {
       .flatMap((pod) => [
         network.resolves(pod, "sonarr.sonarr.svc.cluster.local"),
         network.resolves(pod, "tracker.example.net"),
-        ...[51_820, 6_881].map((port) =>
+        ...[51820, 6881].map((port) =>
           network.connects(pod, { entity: "world", address: "203.0.113.200" }, port, "UDP"),
         ),
       ]);

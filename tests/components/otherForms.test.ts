@@ -21,7 +21,7 @@ it.each(appForms)("App with %j has the resources of its clean form", async (writ
 
 it("the type of an application has the other forms, and a list of variables keeps its order", async () => {
   const written = { port: "8080", volumes: { "/a": "2Gi" }, env: ["B=1", "A=2"], ports: [22] };
-  const clean = { port: 8_080, volumes: { "/a": 2 }, env: { B: 1, A: 2 }, ports: [{ port: 22 }] };
+  const clean = { port: 8080, volumes: { "/a": 2 }, env: { B: 1, A: 2 }, ports: [{ port: 22 }] };
   expect(await resourcesOf({ ...base, ...written })).toEqual(
     await resourcesOf({ ...base, ...clean }),
   );

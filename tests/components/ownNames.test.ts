@@ -199,7 +199,7 @@ describe("the complete example behind a proxy", () => {
   let network: CiliumPolicies;
   const pod = (namespace: string) => ({ namespace, labels: {} });
   const openPorts = (namespace: string, host: { address: string; name?: string }): number[] =>
-    [22, 80, 443, 9_000].filter((port) =>
+    [22, 80, 443, 9000].filter((port) =>
       network.connects(pod(namespace), { entity: "world", ...host }, port),
     );
 
@@ -237,7 +237,7 @@ describe("the complete example behind a proxy", () => {
   });
 
   it("lets an application reach a tenant only through the Gateway", () => {
-    expect(network.callsRoute(pod("gitlab"), pod("tenant-alice"), 8_080)).toEqual(["200", "200"]);
-    expect(network.connects(pod("gitlab"), pod("tenant-alice"), 8_080)).toBe(false);
+    expect(network.callsRoute(pod("gitlab"), pod("tenant-alice"), 8080)).toEqual(["200", "200"]);
+    expect(network.connects(pod("gitlab"), pod("tenant-alice"), 8080)).toBe(false);
   });
 });

@@ -109,8 +109,8 @@ const shared = { "/films": "media/My Films" };
 it.each<[string, object, readonly string[]]>([
   ["replicas that share", { apps: [{ ...api, shared, replicas: 2 }], sharedStorage }, []],
   ["two registries", { apps: [registry, { name: "b", use: "registry" }] }, ["apps[1].use"]],
-  ["a route to a cache", { apps: [{ ...registry, port: 30_051 }] }, ["apps[0].port"]],
-  ["a published cache", { apps: [{ ...registry, ports: [{ port: 30_051 }] }] }, ["apps[0].ports"]],
+  ["a route to a cache", { apps: [{ ...registry, port: 30051 }] }, ["apps[0].port"]],
+  ["a published cache", { apps: [{ ...registry, ports: [{ port: 30051 }] }] }, ["apps[0].ports"]],
   ["no export", { apps: [{ ...api, shared }] }, ["apps[0].shared"]],
   [
     "sharing on a VPS",

@@ -82,7 +82,7 @@ it("reports a closed port once, as normal during a boot", async () => {
 });
 
 it("names the settings of the vendor if nothing answers", async () => {
-  listener = await listen(createServer(), address, 50_000);
+  listener = await listen(createServer(), address, 50000);
   expect(await linesOf(2, { vendor: "hetzner" })).toEqual([
     expect.stringMatching(/nothing answers \(no response.*adminCidrs/),
   ]);
@@ -92,7 +92,7 @@ it("reports another service at the address in one line", async () => {
   const other = createServer((socket) =>
     socket.on("error", () => undefined).end("HTTP/1.1 400 Bad Request\r\n\r\n"),
   );
-  listener = await listen(other, address, 50_000);
+  listener = await listen(other, address, 50000);
   expect(await linesOf(2)).toEqual([
     expect.stringMatching(/^.*: TLS: .*check the node's address.*$/),
   ]);

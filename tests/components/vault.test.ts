@@ -265,8 +265,8 @@ describe("network policies", () => {
         {
           from: [servers],
           ports: [
-            { protocol: "TCP", port: 8_200 },
-            { protocol: "TCP", port: 8_201 },
+            { protocol: "TCP", port: 8200 },
+            { protocol: "TCP", port: 8201 },
           ],
         },
         {
@@ -279,7 +279,7 @@ describe("network policies", () => {
               podSelector: { matchLabels: { "app.kubernetes.io/instance": "external-secrets" } },
             },
           ],
-          ports: [{ protocol: "TCP", port: 8_200 }],
+          ports: [{ protocol: "TCP", port: 8200 }],
         },
       ],
     });

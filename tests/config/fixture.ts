@@ -52,7 +52,7 @@ export const manyPorts = (count: number): readonly object[] => [
   ...web,
   ...Array.from({ length: count - web.length }, (_, index) => ({
     protocol: "tcp",
-    port: 20_000 + index,
+    port: 20000 + index,
     description: `port ${index}`,
   })),
 ];

@@ -8,7 +8,7 @@ const app = (keys: object): object => ({
 export const appForms: readonly (readonly [written: object, clean: object])[] = [
   [
     { port: "8080", replicas: "2" },
-    { port: 8_080, replicas: 2 },
+    { port: 8080, replicas: 2 },
   ],
   [
     { memoryMiB: "2Gi", memoryLimitMiB: "2.5 GiB" },
@@ -47,7 +47,7 @@ export const appForms: readonly (readonly [written: object, clean: object])[] = 
         { port: 22 },
         { port: 53, protocol: "udp" },
         { port: 25, protocol: "tcp", publish: true },
-        { port: 26, publish: 2_626 },
+        { port: 26, publish: 2626 },
       ],
     },
   ],

@@ -160,13 +160,13 @@ export const rejectedNetworks: readonly Rejection[] = [
   [
     "a published etcd port",
     {
-      network: { publishedPorts: [...web, { protocol: "tcp", port: 2_380, description: "etcd" }] },
+      network: { publishedPorts: [...web, { protocol: "tcp", port: 2380, description: "etcd" }] },
     },
     ["network.publishedPorts[2]: expected a port of a public service, got 2380/tcp: etcd"],
   ],
   [
     "a published Kubernetes API port",
-    { network: { publishedPorts: [...web, { protocol: "tcp", port: 6_443, description: "API" }] } },
+    { network: { publishedPorts: [...web, { protocol: "tcp", port: 6443, description: "API" }] } },
     [
       "network.publishedPorts[2]: expected a port of a public service, got 6443/tcp: the Kubernetes API, open to network.adminCidrs",
     ],
@@ -174,7 +174,7 @@ export const rejectedNetworks: readonly Rejection[] = [
   [
     "a published VXLAN port",
     {
-      network: { publishedPorts: [...web, { protocol: "udp", port: 8_472, description: "VXLAN" }] },
+      network: { publishedPorts: [...web, { protocol: "udp", port: 8472, description: "VXLAN" }] },
     },
     [
       "network.publishedPorts[2]: expected a port of a public service, got 8472/udp: VXLAN, which runs over KubeSpan",
@@ -183,7 +183,7 @@ export const rejectedNetworks: readonly Rejection[] = [
   [
     "a published KubeSpan port",
     {
-      network: { publishedPorts: [...web, { protocol: "udp", port: 51_820, description: "mesh" }] },
+      network: { publishedPorts: [...web, { protocol: "udp", port: 51820, description: "mesh" }] },
     },
     [
       "network.publishedPorts[2]: expected a port of a public service, got 51820/udp: KubeSpan, always open",

@@ -162,17 +162,17 @@ export const rejectedShapes: readonly Rejection[] = [
   ],
   [
     "an unknown protocol",
-    { network: { publishedPorts: [...web, { protocol: "sctp", port: 5_000, description: "x" }] } },
+    { network: { publishedPorts: [...web, { protocol: "sctp", port: 5000, description: "x" }] } },
     ['network.publishedPorts[2].protocol: expected one of tcp, udp, got "sctp"'],
   ],
   [
     "a port above 65535",
-    { network: { publishedPorts: [...web, { protocol: "tcp", port: 65_536, description: "x" }] } },
+    { network: { publishedPorts: [...web, { protocol: "tcp", port: 65536, description: "x" }] } },
     ["network.publishedPorts[2].port: expected at most 65535, got 65536"],
   ],
   [
     "a port without description",
-    { network: { publishedPorts: [...web, { protocol: "tcp", port: 8_080 }] } },
+    { network: { publishedPorts: [...web, { protocol: "tcp", port: 8080 }] } },
     ["network.publishedPorts[2].description: is missing, expected a string"],
   ],
   [

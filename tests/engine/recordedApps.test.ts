@@ -76,10 +76,10 @@ describe("applications that 3ec78f5 deployed", () => {
       },
       {
         name: "wiki",
-        port: 8_080,
+        port: 8080,
         hostname: "wiki.example.org",
         routes: { "/static": 80 },
-        ports: [{ port: 10_000, to: 10_100, protocol: "udp", publish: true }],
+        ports: [{ port: 10000, to: 10100, protocol: "udp", publish: true }],
         user: 1_000,
         volumes: { "/data": 1 },
         datastores: { "/data": "bulk" },

@@ -60,7 +60,7 @@ describe("the pack with features", () => {
       metadata: { labels: { "pod-security.kubernetes.io/enforce": "privileged" } },
     });
   const network = { hostNetwork: true };
-  const port = { containers: [{ name: "c", ports: [{ containerPort: 80, hostPort: 9_100 }] }] };
+  const port = { containers: [{ name: "c", ports: [{ containerPort: 80, hostPort: 9100 }] }] };
   const disk = { volumes: [{ name: "v", hostPath: { path: "/var" } }] };
 
   it.each([
@@ -94,7 +94,7 @@ describe("the pack with features", () => {
 });
 
 describe("the configuration of the pack", () => {
-  const app = { name: "git", probed: true, ports: [{ port: 2_222, publish: true }] };
+  const app = { name: "git", probed: true, ports: [{ port: 2222, publish: true }] };
   const config = configOf({ apps: [app], network: { adminCidrs: ["203.0.113.7/32"] } });
 
   it("enables a feature that only an application asks for", () => {

@@ -277,7 +277,7 @@ describe("a danger that an owner adds", () => {
               {
                 host: "a.example.org",
                 http: {
-                  paths: [{ backend: { service: { name: "o", port: { number: 11_434 } } } }],
+                  paths: [{ backend: { service: { name: "o", port: { number: 11434 } } } }],
                 },
               },
             ],

@@ -70,7 +70,7 @@ describe("listEtcdMembers", () => {
   });
 
   it("reports an etcd for which Talos waits", async () => {
-    const silent = await listen(createSecureServer(tls(authorities.talos)), "127.61.0.3", 50_000);
+    const silent = await listen(createSecureServer(tls(authorities.talos)), "127.61.0.3", 50000);
     const answer = await list(authorities.talos, "127.61.0.3").finally(silent.close);
     expect(answer).toEqual({ kind: "etcd unavailable", detail: "etcd does not answer" });
   });

@@ -218,7 +218,7 @@ describe("a cluster", () => {
   });
 
   it("needs only port 51820, on one of two nodes", () => {
-    world.firewall = ({ port }) => port === 51_820;
+    world.firewall = ({ port }) => port === 51820;
     update();
     expect(cluster()?.margin).toBe(1);
     world.firewall = () => false;

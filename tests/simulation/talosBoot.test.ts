@@ -152,7 +152,7 @@ it("starts a second etcd on an empty control plane, which joins the first after 
 
 it("changes only some features without a reboot", async () => {
   await world.apply("home");
-  await applyWith([{ machine: { features: { kubePrism: { port: 7_446 } } } }]);
+  await applyWith([{ machine: { features: { kubePrism: { port: 7446 } } } }]);
   await expect(applyWith([{ machine: { features: { diskQuotaSupport: false } } }])).rejects.toThrow(
     "immediate mode",
   );

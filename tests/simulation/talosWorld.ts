@@ -78,7 +78,7 @@ export class TalosWorld implements MachineVendor {
   public readonly store = new Store(mkdtempSync(path.join(tmpdir(), "hybrid-talos-")));
   public readonly vendors: readonly MachineVendor[] = [this];
   public readonly api = new MachineApi(this.store, this.vendors);
-  public firewall = ({ from, port }: Packet): boolean => port === 51_820 || from === "203.0.113.7";
+  public firewall = ({ from, port }: Packet): boolean => port === 51820 || from === "203.0.113.7";
   readonly #machines = new Map<NodeKey, Machine>();
   #machineCount = 0;
 

@@ -44,7 +44,7 @@ async function update(estate: Estate, registry: string): Promise<void> {
       name,
       image: `${registry}/${name}:1.0.0`,
       user: 1_000,
-      port: 8_080,
+      port: 8080,
     }));
     await initStack(estate, owner, { shape: "one-vm", sections: { apps } });
     await deployFirst(estate, owner);

@@ -84,7 +84,7 @@ const pod = {
           value,
         })),
         volumeMounts: Object.entries(directories).map(([name, mountPath]) => ({ name, mountPath })),
-        readinessProbe: { tcpSocket: { port: 3_000 }, periodSeconds: 2 },
+        readinessProbe: { tcpSocket: { port: 3000 }, periodSeconds: 2 },
       },
     ],
     volumes: Object.keys(directories).map((name) => ({ name, emptyDir: {} })),
@@ -114,7 +114,7 @@ export async function writeOldData(context: Context): Promise<void> {
     "gitea admin user create --username alice --password password-of-alice --email a@example.org --must-change-password=false",
   );
   const get = ["get", "pod", "-n", "old", "host", "-o=jsonpath={.status.podIP}"];
-  const visitor = new Visitor(await context.stage.kubectl(...get), "localhost", 3_000);
+  const visitor = new Visitor(await context.stage.kubectl(...get), "localhost", 3000);
   const created = (path: string, body: object): Promise<number> =>
     visitor.statusOf(path, { headers: owner, body });
   const hook = {

@@ -23,12 +23,12 @@ const answerOf = (address: string, path = "/0"): Promise<string> =>
     }).on("error", reject);
   }).catch((error: unknown) => (error as NodeJS.ErrnoException).code ?? String(error));
 
-const cache = { name: "cache", image: appImage.name, env: { PORT: 9_000, VERSION: "+cache" } };
+const cache = { name: "cache", image: appImage.name, env: { PORT: 9000, VERSION: "+cache" } };
 const usesCache = { BACKEND: "http://127.0.0.1:9000/0" };
 
 const notes = (greeting: string): SampleApp => ({
   name: "notes",
-  port: 8_080,
+  port: 8080,
   user: 1_000,
   volumes: { "/data": 1 },
   files: { "/etc/notes/app.conf": greeting, "/etc/notes/app_conf": "other" },
@@ -97,10 +97,10 @@ export const probes: PodDrill = {
   description: "a slow health path is enough; a failing one takes the pod out, without a restart",
   images: [appImage],
   run: async (context) => {
-    const web = { port: 8_080, health: "/healthz", stopSeconds: 10 };
+    const web = { port: 8080, health: "/healthz", stopSeconds: 10 };
     await deploy(context, [
       { name: "slow", ...web, env: { VERSION: "up", HEALTH_MILLISECONDS: 1_500 } },
-      { name: "deaf", ...web, env: { PORT: 1_234 }, startSeconds: 10 },
+      { name: "deaf", ...web, env: { PORT: 1234 }, startSeconds: 10 },
     ]);
     await becomesReady(context, "slow");
     const inSlow = shellOf(context, "slow", "deployment/slow");
@@ -145,7 +145,7 @@ export const stop: PodDrill = {
   description: "an update loses no request, also if the request needs another container",
   images: [appImage],
   run: async (context) => {
-    const web = { port: 8_080, env: { ...usesCache, VERSION: "1" } };
+    const web = { port: 8080, env: { ...usesCache, VERSION: "1" } };
     const short = { name: "short", ...web, containers: [cache] };
     const long = { name: "long", ...web, containers: [{ ...cache, sidecar: true }] };
     await deploy(context, [short, long]);

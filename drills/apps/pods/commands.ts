@@ -7,7 +7,7 @@ const counter =
 
 const pages: SampleApp = {
   name: "pages",
-  port: 8_080,
+  port: 8080,
   user: 1_000,
   volumes: { "/data": 1 },
   stopSeconds: 10,

@@ -23,7 +23,7 @@ export const externalPods: PodDrill = {
   description: "a pod from a manifest gets the variables and the requests of an entry without pods",
   images: [appImage],
   run: async (context) => {
-    const env = { PORT: 9_000, VERSION: "$(KEY)@$(HYBRID_HOSTNAME) $$ $$(KEY)" };
+    const env = { PORT: 9000, VERSION: "$(KEY)@$(HYBRID_HOSTNAME) $$ $$(KEY)" };
     const secrets = { KEY: { generate: 32 } };
     await deploy(context, [
       {
@@ -32,7 +32,7 @@ export const externalPods: PodDrill = {
         image: undefined,
         cpuCores: undefined,
         selector: labels,
-        port: 9_000,
+        port: 9000,
         hostname: "notes.example.org",
         env,
         secrets,

@@ -64,7 +64,7 @@ const database: readonly JsonObject[] = [
     apiVersion: "v1",
     kind: "Service",
     metadata: { name: galeraPrimary, namespace: dnsNamespace },
-    spec: { selector: galeraLabels, ports: [{ port: 3_306 }] },
+    spec: { selector: galeraLabels, ports: [{ port: 3306 }] },
   },
   {
     apiVersion: "v1",
@@ -75,7 +75,7 @@ const database: readonly JsonObject[] = [
         {
           name: "mariadb",
           image: databaseImage.name,
-          readinessProbe: { tcpSocket: { port: 3_306 }, periodSeconds: 2 },
+          readinessProbe: { tcpSocket: { port: 3306 }, periodSeconds: 2 },
         },
       ],
     },
@@ -105,7 +105,7 @@ async function databaseIsRouted(context: Context): Promise<void> {
   const services = await context.stage.client.list("v1", "Service", { namespace: dnsNamespace });
   for (const service of services) {
     const port = numberAt(objectsAt(service, "spec", "ports")[0], "port");
-    if (port !== 3_306) continue;
+    if (port !== 3306) continue;
     const name = textAt(service, "metadata", "name");
     await context.eventually(`${name} answers`, undefined, async () => {
       const socket = connect(port, textAt(service, "spec", "clusterIP"));

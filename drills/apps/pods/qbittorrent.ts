@@ -91,7 +91,7 @@ WebUI\LocalHostAuth=false
       const all = (await answer.json()) as Record<string, unknown>;
       return ["ip", "port", "username", "peer_connections"].map((key) => all[`proxy_${key}`]);
     };
-    const expected = [proxy.SOCKS5_HOST, 1_080, proxy.SOCKS5_USERNAME, true];
+    const expected = [proxy.SOCKS5_HOST, 1080, proxy.SOCKS5_USERNAME, true];
     await context.eventually("the changed password, and the proxy", expected, preferences, 30);
     await remove(context, app.name);
   },

@@ -29,13 +29,13 @@ export const references: PodDrill = {
       { name: "store", stopSeconds: 10, secrets: { PASSWORD: { config: "store" } } },
       {
         name: "wiki",
-        port: 8_080,
+        port: 8080,
         hostname: "wiki.example.org",
         stopSeconds: 10,
         env: { DSN: "db://$(KEY):$(TOKEN)@$(HYBRID_HOSTNAME)", TRICKY: tricky },
         secrets: { KEY: { app: "store", secret: "PASSWORD" }, TOKEN: { vault: "token" } },
         templates: { "/etc/wiki/plain": text, "/etc/wiki/a.json": '{"a": "$(TRICKY|json)"}\n' },
-        containers: [{ name: "other", env: { PORT: 9_000, VERSION: "$(DSN)" } }],
+        containers: [{ name: "other", env: { PORT: 9000, VERSION: "$(DSN)" } }],
       },
     ]);
     await becomesReady(context, "wiki");
@@ -69,7 +69,7 @@ export const helpers: PodDrill = {
     await deploy(context, [
       {
         name: "shop",
-        port: 8_080,
+        port: 8080,
         health: "/host",
         healthHost: "shop.example.org",
         user: 1_000,
@@ -85,8 +85,8 @@ export const helpers: PodDrill = {
             name: "first",
             sidecar: true,
             command: serveAfter(4),
-            env: { PORT: 9_001, VERSION: "first" },
-            port: 9_001,
+            env: { PORT: 9001, VERSION: "first" },
+            port: 9001,
             user: 2_000,
             secrets: { OWN: { vault: "token" } },
             mounts: { "/var/lib/first": "/data/first" },
@@ -94,13 +94,13 @@ export const helpers: PodDrill = {
           {
             name: "second",
             sidecar: true,
-            command: ["sh", "-ec", `${ask(9_001)}; exec server`],
-            env: { PORT: 9_002, VERSION: "second" },
-            port: 9_002,
+            command: ["sh", "-ec", `${ask(9001)}; exec server`],
+            env: { PORT: 9002, VERSION: "second" },
+            port: 9002,
             mounts: [],
           },
         ],
-        setup: [{ name: "seed", script: `echo "$(${ask(9_002)}) $MAIN $$" >/data/seed` }],
+        setup: [{ name: "seed", script: `echo "$(${ask(9002)}) $MAIN $$" >/data/seed` }],
       },
     ]);
     await becomesReady(context, "shop");
@@ -130,7 +130,7 @@ export const queue: PodDrill = {
   run: async (context) => {
     const cache = { cache: "valkey", cacheMiB: 64, cacheDirectory: "/data/valkey" } as const;
     await deploy(context, [
-      { name: "jobs", port: 8_080, user: 1_000, volumes: { "/data": 1 }, ...cache },
+      { name: "jobs", port: 8080, user: 1_000, volumes: { "/data": 1 }, ...cache },
     ]);
     await becomesReady(context, "jobs");
     const inValkey = shellOf(context, "jobs", "deployment/jobs", "valkey");
@@ -171,7 +171,7 @@ export const setup: PodDrill = {
     await deploy(context, [
       {
         name: "photos",
-        port: 8_080,
+        port: 8080,
         env: { VERSION: "up" },
         scratch: ["/task"],
         setup: [
@@ -219,7 +219,7 @@ export const privileges: PodDrill = {
   images: [appImage, rootImage, tunnelImage],
   run: async (context) => {
     await deploy(context, [
-      { name: "fetch", port: 8_080, stopSeconds: 10, vpn: { provider: "protonvpn" } },
+      { name: "fetch", port: 8080, stopSeconds: 10, vpn: { provider: "protonvpn" } },
       {
         name: "meter",
         image: rootImage.name,

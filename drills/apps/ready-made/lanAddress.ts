@@ -60,7 +60,7 @@ export const homeAssistantInLan: PodDrill = {
     "Home Assistant logs its owner in at an address in the LAN, and later at a host name",
   images: [homeAssistantImage],
   run: async (context) => {
-    const { name, origin, user, password } = await start(context, "home-assistant", 8_123);
+    const { name, origin, user, password } = await start(context, "home-assistant", 8123);
     const browser = Visitor.at(origin);
     await context.eventually("its first page", 200, () => browser.statusOf("/manifest.json"));
     context.check("a wrong password", await logIn(browser, user, "admin"), "invalid_auth");
@@ -91,7 +91,7 @@ export const giteaInLan: PodDrill = {
   description: "Gitea's form and links work at an address in the LAN, and later at a host name",
   images: [giteaImage, postgresImage],
   run: async (context) => {
-    const { name, origin, user, password } = await start(context, "gitea", 3_000);
+    const { name, origin, user, password } = await start(context, "gitea", 3000);
     const browser = Visitor.at(origin);
     await context.eventually("its login page", 200, () => browser.statusOf("/user/login"));
     const forged = { headers: { "x-webauth-user": user, "x-forwarded-for": "127.0.0.1" } };

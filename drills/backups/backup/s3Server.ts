@@ -6,7 +6,7 @@ import { drillAddress } from "../../grounds/realNode/network";
 
 /* The bucket of the backups: SeaweedFS outside the cluster, by plain HTTP at a private address, as on a NAS. */
 
-const port = 9_000;
+const port = 9000;
 export const endpoint = `http://${drillAddress}:${port}`;
 export const bucketName = "backups";
 /** The id of its access key, and the secret. */

@@ -21,7 +21,7 @@ import { programOf } from "../../grounds/daemons/prerequisites";
 import type { Context } from "../../grounds/realNode/pods/podDrill";
 
 const stack = "drill";
-const port = 8_080;
+const port = 8080;
 export const tenantHostname = "alice.example.net";
 
 /** Its page has what it has found at its start. */

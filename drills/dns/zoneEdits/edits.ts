@@ -97,7 +97,7 @@ export function stackFileOf(base: string, state: Zones): string {
     name: `web${index}`,
     image: "ghcr.io/me/web:2.4.0",
     site: "home",
-    port: 8_080,
+    port: 8080,
     hostname: name,
   }));
   const file = parseDocument(base);

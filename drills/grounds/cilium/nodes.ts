@@ -124,7 +124,7 @@ export async function bootNode(
   });
   sandbox.start(dnsmasq(`--listen-address=${hostDnsAddress}`, `--server=${resolver}`));
   // KubePrism, and the API server.
-  for (const port of node.hasApiServer ? [7_445, 6_443] : [7_445])
+  for (const port of node.hasApiServer ? [7445, 6443] : [7445])
     sandbox.start(forward(port, `UNIX-CONNECT:${apiSocket}`));
   return { ...node, sandbox };
 }

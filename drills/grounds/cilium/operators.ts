@@ -36,7 +36,7 @@ export function workloadsFor(object: ApiObject): readonly ApiObject[] {
     ];
   }
   const isTenant = kind === "Namespace" && metadata.name.startsWith("tenant-");
-  return isTenant ? [podsOf(metadata.name, "app", {}, [{ containerPort: 8_080 }])] : [];
+  return isTenant ? [podsOf(metadata.name, "app", {}, [{ containerPort: 8080 }])] : [];
 }
 
 /** The workloads of PostgreSQL, without the Jobs of its namespace. */
@@ -44,11 +44,11 @@ export const postgresServers = /^databases\/(postgres|.+-db)$/;
 
 /** A workload, and the name, port and target port of its Service. */
 const services: readonly (readonly [RegExp, string, number, number?])[] = [
-  [/^dns\/galera$/, "galera-primary", 3_306],
-  [/^vault\/openbao$/, "openbao-active", 8_200],
-  [postgresServers, "$1-rw", 5_432],
-  [/^harbor\/harbor-nginx$/, "harbor", 80, 8_080],
-  [/^harbor\/harbor-core$/, "harbor-core", 80, 8_080],
+  [/^dns\/galera$/, "galera-primary", 3306],
+  [/^vault\/openbao$/, "openbao-active", 8200],
+  [postgresServers, "$1-rw", 5432],
+  [/^harbor\/harbor-nginx$/, "harbor", 80, 8080],
+  [/^harbor\/harbor-core$/, "harbor-core", 80, 8080],
   ...[kourier.external, kourier.internal].map(
     ({ service, port }) => [/.*kourier-gateway$/, service, 80, port] as const,
   ),

@@ -129,7 +129,7 @@ export class CiliumStage {
         kind: "EndpointSlice",
         metadata: { name: "kubernetes", labels: { "kubernetes.io/service-name": "kubernetes" } },
         addressType: "IPv4",
-        ports: [{ name: "https", port: 6_443 }],
+        ports: [{ name: "https", port: 6443 }],
         endpoints: this.nodes
           .filter(({ hasApiServer }) => hasApiServer)
           .map(({ address }) => ({ addresses: [address], conditions: { ready: true } })),

@@ -14,7 +14,7 @@ export const app = (name: string, more: JsonObject = {}): JsonObject => ({
   image: `ghcr.io/me/${name}:1.0.0`,
   site: "home",
   user: 1_000,
-  port: 8_080,
+  port: 8080,
   ...more,
 });
 

@@ -32,7 +32,7 @@ const errorOf = (stderr: string): SqlError => {
 
 /** The client's command and environment. The password is only in the environment. */
 function client(connection: Connection) {
-  const { host, port = 3_306, socket, user, password, database, from } = connection;
+  const { host, port = 3306, socket, user, password, database, from } = connection;
   const [command, args] = from === undefined ? ["mariadb", []] : inside(from, "mariadb");
   const options = [
     "--no-defaults",

@@ -85,7 +85,7 @@ export const clusterDns = (hostnames: readonly string[]): readonly ApiObject[] =
               image: coreDnsImage.name,
               command: ["coredns", "-conf", "/etc/coredns/Corefile"],
               startupProbe: {
-                httpGet: { path: "/ready", port: 8_181 },
+                httpGet: { path: "/ready", port: 8181 },
                 periodSeconds: 1,
                 failureThreshold: 300,
               },

@@ -50,7 +50,7 @@ const objects = [
               command: [policyProgram, "--disable-nri"],
               securityContext: { capabilities: { add: ["NET_ADMIN"] } },
               startupProbe: {
-                tcpSocket: { port: 9_080 },
+                tcpSocket: { port: 9080 },
                 periodSeconds: 1,
                 failureThreshold: readySeconds,
               },

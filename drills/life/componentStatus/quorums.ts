@@ -16,7 +16,7 @@ import { apartBy, galeraObjects } from "./galeraPods";
 import { becomes, typed } from "./look";
 
 const works = { vault: [], dns: [] };
-const galeraPort = 4_567;
+const galeraPort = 4567;
 const diskMiB = 300;
 
 /** A pod of Galera or Vault. */

@@ -147,7 +147,7 @@ async function run(context: DrillContext): Promise<void> {
         changeSetting(world, networkSettings.homeAddress, address);
         const server = cloud.all("primary_ip")[0]?.ip ?? "";
         await context.eventually("both APIs refuse it", ["ECONNREFUSED", "ECONNREFUSED"], () =>
-          Promise.all([6_443, 50_000].map((port) => connectionError(server, port))),
+          Promise.all([6443, 50000].map((port) => connectionError(server, port))),
         );
       },
     };

@@ -185,7 +185,7 @@ export default ({ inCluster }: { inCluster: object }) => {
 async function wrongImage({ context, owner }: FirstCluster): Promise<void> {
   const setVersion = (version: string): unknown =>
     owner.edit((file) => {
-      const common = { site: "home", user: 1_000, port: 8_080 };
+      const common = { site: "home", user: 1_000, port: 8080 };
       file.setIn(
         ["config", "hybrid:apps"],
         [

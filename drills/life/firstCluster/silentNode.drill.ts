@@ -41,7 +41,7 @@ async function silentServer(context: DrillContext, owner: Owner): Promise<void> 
   const address = addressOf(context) ?? "";
   // On loopback, a closed port refuses. This one never answers, like a firewall that drops.
   const silent = createServer((socket) => socket.on("error", () => undefined));
-  const listener = await listen(silent, address, 50_000);
+  const listener = await listen(silent, address, 50000);
   const end = await running.finally(listener.close);
   const fix = "check that hybrid:network.adminCidrs";
   const texts = [

@@ -51,7 +51,7 @@ const serve = "exec httpd -f -p 8080";
 const crash = String.raw`printf '\033]0;title\007\033[2Jcannot open %s\n' "$KEY"; exit 3`;
 
 const apps = [
-  app("works", serve, { port: 8_080 }),
+  app("works", serve, { port: 8080 }),
   app("paused", serve, { stopped: true }),
   app("nightly", "true", { schedule: "0 3 1 1 *" }),
   app("scaled", serve),
@@ -60,7 +60,7 @@ const apps = [
   app("greedy", "exec tail /dev/zero", { memoryLimitMiB: 32 }),
   app("huge", serve, { site: "home", memoryMiB: 900_000 }),
   app("locked", serve, { secrets: { TOKEN: { vault: "token" } } }),
-  app("deaf", serve, { port: 9_999, startSeconds: 10 }),
+  app("deaf", serve, { port: 9999, startSeconds: 10 }),
   Object.fromEntries(
     Object.entries(app("root", serve, { image: asRoot })).filter(([key]) => key !== "user"),
   ),

@@ -94,7 +94,7 @@ const app = (name: string, more: JsonObject = {}): JsonObject => ({
   name,
   image: "ghcr.io/me/app:1.0",
   site: "home",
-  port: 8_080,
+  port: 8080,
   hostname: named(name),
   ...more,
 });

@@ -139,31 +139,31 @@ export async function startProxy(
     const text = await (await fetch(`http://${textAt(service, "spec", "clusterIP")}`)).text();
     return fails(text.trim()) ? [503, "upstream connect error"] : [200, text];
   };
-  await serve(8_000, (request, response) => {
+  await serve(8000, (request, response) => {
     void answer(request.headers.host ?? "")
       .catch(() => [503, ""] as const)
       .then(([status, text]) => response.writeHead(status).end(text));
   });
-  await relay(context, "proxy", ["80"], 8_000, { nodeName, hostNetwork: true });
+  await relay(context, "proxy", ["80"], 8000, { nodeName, hostNetwork: true });
 }
 
 const cachePorts = registryCaches.map(({ port }) => port);
 
 /** Serves the node ports of the caches, but not on the loopback address. */
 export async function startCaches(context: Context, hasUpstream: () => boolean): Promise<void> {
-  await serve(8_001, ({ url = "", headers }, response) => {
+  await serve(8001, ({ url = "", headers }, response) => {
     // The registry refuses an index to a client that does not accept it.
     const isManifest =
       url === `/v2/library/busybox/manifests/${image.replace(/.*:/, "")}` &&
       headers.accept?.includes("oci.image.index") === true;
     response.writeHead(url === "/v2/" || (isManifest && hasUpstream()) ? 200 : 404).end("{}");
   });
-  await relay(context, "caches", ["5000"], 8_001, {});
+  await relay(context, "caches", ["5000"], 8001, {});
   const ports = cachePorts.map((port) => ({
     name: `port-${port}`,
     port,
     nodePort: port,
-    targetPort: 5_000,
+    targetPort: 5000,
   }));
   const spec = { type: "NodePort", selector: { name: "caches" }, ports };
   await context.stage.apply([
@@ -181,7 +181,7 @@ export const openLoopback = (context: Context, nodeName: string): Promise<void> 
     context,
     `loopback-${nodeName}`,
     cachePorts.map((port) => `${port},bind=127.0.0.1`),
-    8_001,
+    8001,
     { nodeName, hostNetwork: true },
   );
 

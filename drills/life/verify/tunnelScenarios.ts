@@ -31,7 +31,7 @@ export const exporterImage: Image = {
   entrypoint: ["/usr/bin/prometheus-node-exporter"],
 };
 
-const talosPort = 50_000;
+const talosPort = 50000;
 
 /** Serves the simulated Talos API on both nodes of the stack, and writes the owner's talosconfig. */
 async function startTalosApi(context: Context, peers: MachineOperations["peers"]): Promise<void> {
@@ -40,14 +40,14 @@ async function startTalosApi(context: Context, peers: MachineOperations["peers"]
   for (const [index, { name, address }] of nodes.slice(0, 2).entries()) {
     const server = await authority.sign({ subject: `CN=${name}`, names: [address] });
     const credentials = { ca, cert: server.certificatePem, key: server.privateKeyPem };
-    await serveMachineApi(drillAddress, credentials, () => [], 8_010 + index, {
+    await serveMachineApi(drillAddress, credentials, () => [], 8010 + index, {
       boot: () => ({ id: "1", version: defaultVersions.talos }),
       peers: (caller) => {
         const node = caller.node === caller.endpoint ? address : caller.node;
         return peers({ ...caller, endpoint: address, node });
       },
     });
-    await relay(context, `talos-${name}`, [`${talosPort}`], 8_010 + index, {
+    await relay(context, `talos-${name}`, [`${talosPort}`], 8010 + index, {
       nodeName: name,
       hostNetwork: true,
     });

@@ -59,7 +59,7 @@ export function modelledAttempts(stage: CiliumStage): readonly Attempt[] {
         .filter(({ address }) => address !== pod.address)
         .flatMap((server) => attempts(pod, workload, server.workload, server, server.ports)),
       ...nodes.flatMap((one) =>
-        attempts(pod, workload, entityOf(one, node), one, [443, 6_443, 10_250].map(tcp)),
+        attempts(pod, workload, entityOf(one, node), one, [443, 6443, 10250].map(tcp)),
       ),
       ...outside.flatMap((address) =>
         attempts(
@@ -77,7 +77,7 @@ export function modelledAttempts(stage: CiliumStage): readonly Attempt[] {
               workload,
               { entity: "world", address: stranger.address, name },
               { name, address: `${name}.` },
-              [443, 9_000].map(tcp),
+              [443, 9000].map(tcp),
             )
           : [{ client: pod, server: name, host: `${name}.`, port: 0, expected: /^REFUSED$/ }],
       ),

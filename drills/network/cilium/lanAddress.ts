@@ -5,7 +5,7 @@ import { lanOf } from "../../grounds/cilium/world";
 import { nft, router } from "../../grounds/daemons/mesh/network";
 
 /** At this port of the router, a visitor gets the router's own address. */
-const rewrittenPort = 18_000;
+const rewrittenPort = 18000;
 
 /** The router forwards the port of the application with an address in the LAN, as by a mistake. @returns who then reaches it */
 export async function lanAddressFlows({ stage }: Context): Promise<readonly Flow[]> {

@@ -51,7 +51,7 @@ const names = [
 const pools: readonly (readonly [RegExp, readonly Json[], readonly Json[]])[] = [
   [/backendRefs?\.name$/, caseServices, ["none", "a/b", "web:80", "%"]],
   [/weight$/, [0, 1, 1_000], [0, 0, 0, 1_001, 1_000_000]],
-  [/port$/, [80], [1, 81, 443, 65_535]],
+  [/port$/, [80], [1, 81, 443, 65535]],
   [/group$/, [""], ["multicluster.x-k8s.io"]],
   [/kind$/, ["Service"], ["ServiceImport"]],
   [/namespace$/, ["tenant-alice"], ["wiki"]],

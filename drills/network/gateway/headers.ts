@@ -29,10 +29,10 @@ const sections = {
   serverless: {},
   tenants: [{ name: "alice", memoryGiB: 1, domain: "alice.example.net" }],
   apps: [
-    app("wiki", { routes: { "/static": 8_081 } }),
+    app("wiki", { routes: { "/static": 8081 } }),
     app("private", { login: "proxy" }),
     app("sleepy", { scaleToZero: true }),
-    { name: "chart", workloads: "external", port: 8_080, hostname: "chart.example.org" },
+    { name: "chart", workloads: "external", port: 8080, hostname: "chart.example.org" },
   ],
 };
 const secrets = { "hybrid:dnsToken": "dummyTokenOfAnOfflinePreview" };
@@ -58,9 +58,9 @@ const address = "10.0.0.80";
 const setUps: Readonly<Record<string, readonly [JsonObject, number]>> = {
   "the host network": [{}, 443],
   "gateway.address": [{ address }, 443],
-  "behind nginx": [{ address, proxy: { address: "10.0.0.3", hops: 1 } }, 8_441],
-  "behind two proxies": [{ address, proxy: { address: "10.0.0.3", hops: 2 } }, 8_442],
-  "behind nginx, with tls: false": [{ address, proxy: { address: "10.0.0.3", tls: false } }, 8_443],
+  "behind nginx": [{ address, proxy: { address: "10.0.0.3", hops: 1 } }, 8441],
+  "behind two proxies": [{ address, proxy: { address: "10.0.0.3", hops: 2 } }, 8442],
+  "behind nginx, with tls: false": [{ address, proxy: { address: "10.0.0.3", tls: false } }, 8443],
 };
 
 /** With the settings of docs/network.md. */
@@ -173,7 +173,7 @@ export const headers: Drill<GatewayStage> = {
         context.check("wrong headers", await wrongAnswers(stage, port), []);
         const { status } = await stage.request(`https://own.alice.example.net:${port}/old`);
         context.check("the tenant's route is loaded", status, 302);
-        if (port !== 8_441) return;
+        if (port !== 8441) return;
         const keepsHost = async (label: string): Promise<boolean> =>
           (await received(stage, `https://${label}.example.org/`, { headers: forged })).includes(
             "forged.",

@@ -7,7 +7,7 @@ import type { Drill } from "../../harness/drill";
 
 const [wiki] = baseSections.apps;
 const apps = [
-  { ...wiki, routes: { "/shop.Orders": 9_000 }, grpcPort: 9_000 },
+  { ...wiki, routes: { "/shop.Orders": 9000 }, grpcPort: 9000 },
   { ...wiki, name: "api", hostname: "api.example.org", grpcPort: wiki.port },
   { ...wiki, name: "plain", hostname: "plain.example.org" },
 ];

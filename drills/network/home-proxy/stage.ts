@@ -24,7 +24,7 @@ import { createAuthority, projectedVolume } from "../../grounds/daemons/home-pro
 
 export const stageDirectory = "/run/home-proxy";
 
-const app = { image: "app:1", port: 8_080, access: "home" } as const;
+const app = { image: "app:1", port: 8080, access: "home" } as const;
 const settings = settingsWith({
   sites: { home: { clientCidrs: ["10.2.0.0/16", "10.8.0.0/24", "10.244.0.0/15"] } },
   apps: [

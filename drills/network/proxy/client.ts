@@ -3,7 +3,7 @@ import { type IncomingMessage, request as httpRequest } from "node:http";
 import { requestTimeoutSeconds } from "../../grounds/daemons/timeouts";
 
 /** Ports of the proxy and of the servers behind it. */
-export const ports = { proxy: 8_080, metrics: 9_113, modelServer: 11_434, oauth2Proxy: 4_180 };
+export const ports = { proxy: 8080, metrics: 9113, modelServer: 11434, oauth2Proxy: 4180 };
 export const host = "127.0.0.1";
 
 export type Headers = Readonly<Record<string, string | string[]>>;

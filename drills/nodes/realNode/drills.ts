@@ -75,7 +75,7 @@ const pods: Drill<RealNodeStage> = {
         apiVersion: "v1",
         kind: "Service",
         metadata: metadata("web"),
-        spec: { selector: { name: "web" }, ports: [{ port: 80, targetPort: 8_080 }] },
+        spec: { selector: { name: "web" }, ports: [{ port: 80, targetPort: 8080 }] },
       },
       pod("client", "vps", { command: ["sleep", "9999"] }),
       pod(

@@ -92,7 +92,7 @@ const readyOn = (view: ClusterView | undefined, workload: string): readonly stri
   view?.workloads.find(({ name }) => name === workload)?.readyOn ?? [];
 
 /** Any port: KubeSpan carries all. */
-const peerPort = 8_201;
+const peerPort = 8201;
 
 /** The state of the services, each in the words of the stack output `survival`. */
 export async function observe({

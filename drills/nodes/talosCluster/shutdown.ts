@@ -15,7 +15,7 @@ function workload(kind: string, name: string, exitCode: number, isCritical: bool
     image: "docker.io/library/shell:1",
     command: ["sh", "-c", `trap 'exit ${exitCode}' TERM; sleep infinity & wait`],
     // Like Vault while it is sealed.
-    ...(isCritical && { readinessProbe: { tcpSocket: { port: 8_200 } } }),
+    ...(isCritical && { readinessProbe: { tcpSocket: { port: 8200 } } }),
   };
   const spec = {
     nodeSelector: { "kubernetes.io/hostname": vmName(0) },

@@ -50,7 +50,7 @@ export async function join(context: Context): Promise<void> {
     await expectWholeCluster(context);
     await expectMesh(context);
     for (const { name, address } of nodes.filter(isVps)) {
-      const error = await tcpError(address, 10_250, 3_000);
+      const error = await tcpError(address, 10250, 3_000);
       context.check(`the firewall closes the kubelet of ${name}`, error !== undefined, true);
     }
   });

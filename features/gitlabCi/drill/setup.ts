@@ -116,7 +116,7 @@ async function startRegistry(context: Context, authority: Authority): Promise<vo
   const address = textAt((await pods())[0], "status", "podIP");
   const signed = await authority.sign({ subject: `CN=${hostname}`, names: [hostname] });
   const server = createServer({ cert: signed.certificatePem, key: signed.privateKeyPem }, (tls) => {
-    const backend = connect(5_000, address);
+    const backend = connect(5000, address);
     tls.on("error", () => backend.destroy()).pipe(backend);
     backend.on("error", () => tls.destroy()).pipe(tls);
   });

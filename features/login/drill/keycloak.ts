@@ -7,7 +7,7 @@ import type { Client } from "../clients";
 import { clientSecret, hostnames, type Name, people, realm } from "./stack";
 
 export const keycloakDirectory = path.join(toolDirectory, "..", "keycloak");
-export const keycloakPort = 8_080;
+export const keycloakPort = 8080;
 
 const javaHome = path.join(keycloakDirectory, "jdk");
 /** A short run gains nothing from the optimizing compiler. */

@@ -43,7 +43,7 @@ export async function startKubernetes(
   if (node === undefined) throw new RangeError("the stack has no nodes");
   const controlPlane = await startAlone(at("kubernetes"), apiServerFlags(settings, node));
   const { client, kubeconfig, ports } = controlPlane;
-  await Service.open("127.0.0.1", 6_443, "127.0.0.1", ports.api);
+  await Service.open("127.0.0.1", 6443, "127.0.0.1", ports.api);
   for (const { name } of settings.apps) {
     await client.request("POST", "/api/v1/namespaces", { metadata: { name } });
   }

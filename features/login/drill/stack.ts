@@ -32,7 +32,7 @@ export const people = {
 
 export type Name = keyof typeof people;
 
-export const appPort = 8_080;
+export const appPort = 8080;
 
 const app = (name: "wiki" | "notes", wanted: object) => ({
   name,

@@ -59,7 +59,7 @@ function tillIn(inNamespace: string): readonly JsonObject[] {
     name: "till",
     image: appImage,
     command: ["sh", "-c", script],
-    ports: [{ name: "http", containerPort: 8_080 }],
+    ports: [{ name: "http", containerPort: 8080 }],
     securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
   };
   const spec = {
@@ -79,7 +79,7 @@ function tillIn(inNamespace: string): readonly JsonObject[] {
       apiVersion: "v1",
       kind: "Service",
       metadata,
-      spec: { selector: labels, ports: [{ name: "http", port: 8_080 }] },
+      spec: { selector: labels, ports: [{ name: "http", port: 8080 }] },
     },
   ];
 }

@@ -11,7 +11,7 @@ import { drillAddress } from "../../../drills/grounds/realNode/network";
 import type { Authority } from "../../../simulation/certificates";
 
 export const hostname = "shop.example.org";
-export const ports = { http: 8_080, smtp: 2_525 } as const;
+export const ports = { http: 8080, smtp: 2525 } as const;
 
 const lokiMessageBytes = 4 * 1_024 * 1_024;
 

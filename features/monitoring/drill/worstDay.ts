@@ -67,7 +67,7 @@ async function startAll(outside: Receivers): Promise<void> {
   mkdirSync(directory);
   await runCommands(`ip address add ${drillAddress}/32 dev lo`, {});
   await outside.listen();
-  createServer((_, response) => response.end(series)).listen(9_100, "127.0.0.1");
+  createServer((_, response) => response.end(series)).listen(9100, "127.0.0.1");
   start(ntfy, "serve", "--listen-http=127.0.0.1:2586");
   const alerts = { email: "ops@drill.test", ntfy: true, webhook: true };
   const configuration = alertmanagerConfiguration(

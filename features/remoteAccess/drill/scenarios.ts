@@ -67,7 +67,7 @@ const hostClient = async (name: string): Promise<Client> => ({
 async function otherPaths(context: Context): Promise<void> {
   const { stage } = context;
   const { addresses: [node = ""] = [], tunnel } = homeAccessOf(stage.example.settings) ?? {};
-  const ofLan = [page(node, "media.home"), { host: node, port: 1_884 }];
+  const ofLan = [page(node, "media.home"), { host: node, port: 1884 }];
   const lan = await hostClient(router.name);
   await expectAll(
     context,
@@ -77,10 +77,10 @@ async function otherPaths(context: Context): Promise<void> {
   // No policy limits their egress.
   const pods = stage.podsOf(/coredns$/).map(({ sandbox, address }) => ({ name: address, sandbox }));
   const targets = [
-    ...stage.podsOf(/^mqtt\//).map(({ address }) => ({ host: address, port: 1_883 })),
-    ...stage.podsOf(/home-proxy$/).map(({ address }) => ({ host: address, port: 8_443 })),
+    ...stage.podsOf(/^mqtt\//).map(({ address }) => ({ host: address, port: 1883 })),
+    ...stage.podsOf(/home-proxy$/).map(({ address }) => ({ host: address, port: 8443 })),
     page(tunnel?.proxyAddress ?? "", "media.home"),
-    { host: "10.96.0.14", port: 8_006 },
+    { host: "10.96.0.14", port: 8006 },
   ];
   await expectAll(
     context,
@@ -122,7 +122,7 @@ export async function scenarios(
           "public sites, and Proxmox by name",
           [
             ...blog,
-            { host: proxmox.name, port: 8_006, url: "http://pve/", answer: /^200 proxmox/ },
+            { host: proxmox.name, port: 8006, url: "http://pve/", answer: /^200 proxmox/ },
           ].map((one) => attempt(lost, one, true)),
         );
         // The pod runs on one VPS, and each device uses another.
@@ -210,7 +210,7 @@ export async function scenarios(
         );
         const apis = members
           .filter(({ hasApiServer }) => hasApiServer)
-          .flatMap(({ address: host }) => [6_443, 50_000].map((port) => ({ host, port })));
+          .flatMap(({ address: host }) => [6443, 50000].map((port) => ({ host, port })));
         await context.eventually(
           "the tunnel is down",
           [],

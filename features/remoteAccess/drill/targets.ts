@@ -12,7 +12,7 @@ export type Group = "applications" | "cluster" | "proxmox" | "forbidden";
 type Target = Probe & { readonly answer?: RegExp };
 
 const server = serverAddress(defaults.cidr);
-export const nodePorts = [50_000, 10_250, 2_379] as const;
+export const nodePorts = [50000, 10250, 2379] as const;
 
 export const page = (host: string, name: string): Target => ({
   host,
@@ -31,8 +31,8 @@ export function targetsOf(stage: CiliumStage): Readonly<Record<Group, readonly T
     applications: [
       page("media.home.example.org", "media.home"),
       page(server, "media.home"),
-      { host: "mqtt.home.internal", port: 1_884, url: "http://mqtt/", answer: /^200 mqtt\// },
-      { host: "mqtt.home.internal", port: 5_683, protocol: "UDP" },
+      { host: "mqtt.home.internal", port: 1884, url: "http://mqtt/", answer: /^200 mqtt\// },
+      { host: "mqtt.home.internal", port: 5683, protocol: "UDP" },
       {
         host: server,
         port: 53,
@@ -48,18 +48,18 @@ export function targetsOf(stage: CiliumStage): Readonly<Record<Group, readonly T
       },
     ],
     cluster: nodes.flatMap(({ address, hasApiServer }) =>
-      at(address, 50_000, ...(hasApiServer ? [6_443] : [])),
+      at(address, 50000, ...(hasApiServer ? [6443] : [])),
     ),
-    proxmox: at(proxmox.address, 8_006),
+    proxmox: at(proxmox.address, 8006),
     forbidden: [
-      ...nodes.flatMap(({ address }) => at(address, 10_250, 2_379, 7_445)),
+      ...nodes.flatMap(({ address }) => at(address, 10250, 2379, 7445)),
       ...at(proxmox.address, 22),
-      ...at(lanOf(example).gateway, 443, 8_006),
+      ...at(lanOf(example).gateway, 443, 8006),
       ...at("10.96.0.1", 443),
       ...at("10.96.0.10", 53),
-      ...at("10.96.0.14", 8_006),
+      ...at("10.96.0.14", 8006),
       ...at(home?.tunnel?.proxyAddress ?? "", 443),
-      ...at(server, 8_181, 9_001, 10_000),
+      ...at(server, 8181, 9001, 10000),
       ...stage
         .podsOf(/^(media|blog|mqtt)\//)
         .flatMap(({ address, workload }) =>

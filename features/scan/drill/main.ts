@@ -40,7 +40,7 @@ const appAt = (hostname: string) => ({
   name: hostname.split(".")[0],
   image: "busybox:1.37.0",
   site: "vps",
-  port: 8_080,
+  port: 8080,
   hostname,
 });
 

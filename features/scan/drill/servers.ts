@@ -6,7 +6,7 @@ import { drillAddress } from "../../../drills/grounds/realNode/network";
 import type { SignedCertificate } from "../../../simulation/certificates";
 import { exposedFile, redirected } from "./releases";
 
-export const gatewayPort = 8_443;
+export const gatewayPort = 8443;
 export const password = "of-the-drill";
 
 /** How a host name answers. */

@@ -75,22 +75,22 @@ const variants = [
   app("root", { podSecurity: "baseline", user: 0, capabilities: ["SETUID"], port: 80 }),
   app("graphics", { gpu: true, replicas: 2, shmMiB: 128, stopSeconds: 600 }),
   app("parts", {
-    env: { PORT: 8_080, URL: "http://localhost:$(PORT)" },
+    env: { PORT: 8080, URL: "http://localhost:$(PORT)" },
     secrets: { KEY: { vault: "key" } },
     files: { "/etc/a": "a", "/etc/b": "b" },
     scratch: ["/tmp", "/unused"],
     mounts: ["/tmp", "/etc/a", "/etc/b"],
     pullSecret: { registry: "ghcr.io", username: "me", config: "token" },
     healthCommand: ["true"],
-    containers: [{ name: "worker", port: 9_000, env: { PORT: 9_000 }, mounts: [] }],
+    containers: [{ name: "worker", port: 9000, env: { PORT: 9000 }, mounts: [] }],
     setup: [{ name: "migrate", script: "true", mounts: [] }],
   }),
   app("secret-files", {
-    env: { PORT: 8_080 },
+    env: { PORT: 8080 },
     secretFiles: { "/run/secrets/token": { vault: "token" } },
     templates: { "/etc/app.conf": "port = $(PORT)" },
   }),
-  app("guarded", { hostname: "guarded.example.org", login: "proxy", env: { PORT: 8_080 } }),
+  app("guarded", { hostname: "guarded.example.org", login: "proxy", env: { PORT: 8080 } }),
 ];
 
 function variantStack(): Sections {

@@ -59,7 +59,7 @@ wait
 };
 
 /** The port at which the drill collects the events that the applications have got. */
-export const collectorPort = 8_082;
+export const collectorPort = 8082;
 
 /** Answers with the host name and a secret, or with the client's address. It reports each POST request to the drill. */
 export const appImage = {

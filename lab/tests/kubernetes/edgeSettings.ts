@@ -46,9 +46,9 @@ export const edges: readonly Keys[] = [
   ...[253, 254].map((length) => ({ secrets: { ["A".repeat(length)]: { generate: 128 } } })),
   ...[249, 250, 253].map((length) => ({ port: 80, hostname: longHostname(length) })),
   ...[16, 17].map((count) => ({ port: "8080", hostname: hostnames(count) })),
-  { port: 65_535, hostname: "Bücher.Example.NET." },
-  { hostname: "game.example.org", ports: [{ port: 65_535, protocol: "UDP", publish: true }] },
-  { ports: ["53/udp", 53, { port: 1, publish: 65_535 }] },
+  { port: 65535, hostname: "Bücher.Example.NET." },
+  { hostname: "game.example.org", ports: [{ port: 65535, protocol: "UDP", publish: true }] },
+  { ports: ["53/udp", 53, { port: 1, publish: 65535 }] },
   { env: ["A=b=c", "_="], command: "a", args: ["", 1] },
   { use: "jellyfin", containers: [{ name: "a-setup", image: "a:1" }] },
   { env: { A: 1e21, b: true } },
@@ -72,7 +72,7 @@ export const plainApp = { name: "a", image: "ghcr.io/me/a:1.0.0", site: "home", 
 const path = fc.oneof(fc.constantFrom(...paths), fc.stringMatching(/^(\/[aB0._-]{1,3}){1,3}$/));
 const byPath = (value: unknown): fc.Arbitrary<Keys> =>
   fc.dictionary(path, fc.constant(value), { maxKeys: 3, noNullPrototype: true });
-const port = fc.oneof(fc.constantFrom(53, 80, 443), fc.integer({ min: 1, max: 65_535 }));
+const port = fc.oneof(fc.constantFrom(53, 80, 443), fc.integer({ min: 1, max: 65535 }));
 
 const randomKeys: fc.Arbitrary<Keys> = fc.oneof(
   fc.record({ volumes: byPath(1), files: byPath(""), shared: byPath("a") }, { requiredKeys: [] }),

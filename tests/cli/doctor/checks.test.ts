@@ -260,7 +260,7 @@ describe("the check of the nodes", () => {
 
   beforeAll(async () => {
     talosApi = createServer((socket) => socket.destroy());
-    talosApi.listen(50_000, "127.77.0.1");
+    talosApi.listen(50000, "127.77.0.1");
     await once(talosApi, "listening");
   });
 

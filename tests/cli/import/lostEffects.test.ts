@@ -135,6 +135,6 @@ it("names the lost superuser, and keeps PostgreSQL with the offered option", asy
       env: { DB_HOST: "shop-db.shop-db", DB_USER: "cars" },
       secrets: { DB_PASSWORD: { app: "shop-db" } },
     },
-    { ports: [{ port: 5_432 }], env: { PGDATA: "/var/lib/postgresql/data/pgdata" } },
+    { ports: [{ port: 5432 }], env: { PGDATA: "/var/lib/postgresql/data/pgdata" } },
   ]);
 });

@@ -60,7 +60,7 @@ describe("a project with a database, a cache, a worker and a second service", ()
         image: "ghcr.io/me/shop:1.10",
         port: 3000,
         hostname: "shop.example.org",
-        ports: [{ port: 2222 }, { port: 10_000, to: 10_010, protocol: "udp" }],
+        ports: [{ port: 2222 }, { port: 10000, to: 10010, protocol: "udp" }],
         database: { site: "home", extensions: ["pgvector"] },
         cache: "valkey",
         calls: ["shop-search"],
@@ -165,7 +165,7 @@ it.each([
   site: { image: "me/site:1", depends_on: [db] }
   db: { image: "${image}", volumes: ["db:${root}"] }`,
   });
-  expect(apps[1]).toMatchObject({ ports: [{ port: 5_432 }], env: { PGDATA: `${root}/pgdata` } });
+  expect(apps[1]).toMatchObject({ ports: [{ port: 5432 }], env: { PGDATA: `${root}/pgdata` } });
 });
 
 it("moves the data of PostGIS below the root of its volume, and asks for an unknown port", async () => {

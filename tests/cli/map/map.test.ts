@@ -23,7 +23,7 @@ const app = (name: string, site: string, more: object = {}) => ({
   name,
   site,
   image: "registry.example.org/app:1.0.0",
-  port: 8_080,
+  port: 8080,
   user: 1_000,
   ...more,
 });

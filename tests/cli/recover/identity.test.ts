@@ -66,7 +66,7 @@ describe("the bootstrap of a cluster", () => {
 
   it("is not attributed to another cluster if the handshake fails", async () => {
     const server = createServer((socket) => socket.destroy());
-    await once(server.listen(6_443, startingAddress), "listening");
+    await once(server.listen(6443, startingAddress), "listening");
     const own = authorities.kubernetes.certificatePem;
     const found = findId(bootstrapOf(startingAddress), findNothing, own);
     await expect(found.finally(() => server.close())).rejects.toThrow(

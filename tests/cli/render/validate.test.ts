@@ -84,7 +84,7 @@ describe("talosctl validate", () => {
     {
       fault: "an unknown field of KubeSpan",
       error: "unknown keys found during decoding",
-      document: { apiVersion: "v1alpha1", kind: "KubeSpanConfig", port: 51_820 },
+      document: { apiVersion: "v1alpha1", kind: "KubeSpanConfig", port: 51820 },
     },
     {
       fault: "an endpoint without a scheme",

@@ -31,7 +31,7 @@ const wiki = (database: unknown): object => ({
       image: "ghcr.io/me/wiki:1.0.0",
       site: "home",
       user: 1_000,
-      port: 8_080,
+      port: 8080,
       database,
     },
   ],

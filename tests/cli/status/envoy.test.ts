@@ -21,7 +21,7 @@ it.each([
   ["does not answer", 503, 0, /routes are not checked/],
 ])("judges an Envoy that %s", async (_, answer, code, text) => {
   const api = new StatusCluster(base);
-  const ports = [{ name: "envoy-metrics", containerPort: 9_964 }];
+  const ports = [{ name: "envoy-metrics", containerPort: 9964 }];
   const containers = [{ name: "cilium-envoy", image: "ghcr.io/x/envoy:v1", ports }];
   api.set("pods", "kube-system/cilium-envoy", { spec: { containers } });
   if (typeof answer === "number") api.refused.set(path, answer);

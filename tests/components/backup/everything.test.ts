@@ -73,9 +73,9 @@ function expectOnlyNeededFlows(objects: readonly JsonObject[]): void {
   const { labels } = podTemplates("home").user.metadata;
   const reached = (namespace: string): readonly string[] =>
     [
-      { namespace: "hybrid-backup", labels: serverLabelsAt("home"), port: 8_000 },
-      { namespace: "tenant-alice", labels: { [databaseLabel]: "db" }, port: 5_432 },
-      { namespace: "from-git", labels: { [databaseLabel]: "db" }, port: 5_432 },
+      { namespace: "hybrid-backup", labels: serverLabelsAt("home"), port: 8000 },
+      { namespace: "tenant-alice", labels: { [databaseLabel]: "db" }, port: 5432 },
+      { namespace: "from-git", labels: { [databaseLabel]: "db" }, port: 5432 },
     ]
       .filter((server) => network.connects({ namespace, labels }, server, server.port))
       .map((server) => server.namespace);

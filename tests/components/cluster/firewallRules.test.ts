@@ -46,7 +46,7 @@ describe("firewallRules", () => {
 describe("vpsFirewallRules", () => {
   const rulesWith = (count: number) => {
     const { network } = settings();
-    const service = { protocol: "tcp", port: 8_443, description: "service" } as const;
+    const service = { protocol: "tcp", port: 8443, description: "service" } as const;
     return vpsFirewallRules({
       ...network,
       publishedPorts: Array<typeof service>(count).fill(service),

@@ -30,7 +30,7 @@ describe("ciliumValues", () => {
   it("use KubePrism as API server", () => {
     expect(chartValues.cilium).toMatchObject({
       k8sServiceHost: "localhost",
-      k8sServicePort: 7_445,
+      k8sServicePort: 7445,
     });
   });
 

@@ -82,7 +82,7 @@ const controlPlane = (allowsWorkloads: boolean) => ({
   },
   etcd: { extraArgs: { "heartbeat-interval": "250", "election-timeout": "2500" } },
 });
-const kubePrism = { enabled: true, port: 7_445 };
+const kubePrism = { enabled: true, port: 7445 };
 const talosApiAccess = {
   enabled: true,
   allowedRoles: ["os:etcd:backup"],

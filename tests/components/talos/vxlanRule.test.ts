@@ -27,7 +27,7 @@ it.each<[string, string, object, string[]]>([
     patched({ kind: "RoutingRuleConfig", name: "1000", dst: "192.168.1.0/24", table: "main" }),
     ["no rule", "no rule"],
   ],
-  ["hybrid", "an own rule", ownRule(8_472), ["10", "no rule"]],
+  ["hybrid", "an own rule", ownRule(8472), ["10", "no rule"]],
   ["hybrid", "an own range", ownRule("8000-9000"), ["10", "no rule"]],
   ["hybrid", "a rule for another port", ownRule(53), ["10", "11"]],
   [

@@ -32,7 +32,7 @@ const mixed = { sites: exampleInput("one-vm")["sites"], nodes: [first, vm] };
 const wiki = {
   name: "wiki",
   image: "ghcr.io/me/wiki:1.0.0",
-  port: 8_080,
+  port: 8080,
   user: 1_000,
   volumes: { "/data": 10 },
 };

@@ -16,7 +16,7 @@ function warningsOf(example: string, count: number, talosPatches: object = {}): 
   const apps = Array.from({ length: count / 10 }, (_, index) => ({
     name: `site-${index}`,
     image: "registry.example.org/site:1.0.0",
-    port: 8_080,
+    port: 8080,
     replicas: 10,
     memoryMiB: 32,
     memoryLimitMiB: 32,

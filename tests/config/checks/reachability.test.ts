@@ -110,7 +110,7 @@ it.each<Case>([
     {
       dns: { provider },
       gateway: { hostnames: [] },
-      apps: [{ ...wiki, site: "home", access: "home", port: 8_080, hostname: "wiki.example.org" }],
+      apps: [{ ...wiki, site: "home", access: "home", port: 8080, hostname: "wiki.example.org" }],
     },
     none,
   ],

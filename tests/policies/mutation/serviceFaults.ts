@@ -167,12 +167,12 @@ export const serviceFaults: Readonly<Record<string, Mutation>> = {
     property(
       ofType("Service", "hybrid-inference-service"),
       ["spec", "ports", "*", "targetPort"],
-      11_434,
+      11434,
     ),
     added(deployment("inference", {}, { image: "docker.io/ollama/ollama:0.12.0" })),
     added(
       object("networking.k8s.io/v1:Ingress", {
-        defaultBackend: { service: { name: "more", port: { number: 11_434 } } },
+        defaultBackend: { service: { name: "more", port: { number: 11434 } } },
       }),
     ),
   ),

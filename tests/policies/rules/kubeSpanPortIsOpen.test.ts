@@ -3,7 +3,7 @@ import { type Subject, unknown, urnOf, violationsOf } from "../../support/violat
 import { behind as behindAs, firewall, node, opening, server } from "../subjects";
 
 const fix = ` Fix: ${kubeSpanPortIsOpen.remediationSteps ?? ""}`;
-const closed = (name: string, firewalls: string, port = 51_820): string =>
+const closed = (name: string, firewalls: string, port = 51820): string =>
   `server '${name}': its firewall ${firewalls} does not accept ${port}/udp from 0.0.0.0/0, ` +
   `expected a firewall that accepts ${port}/udp from 0.0.0.0/0.${fix}`;
 const unattached = (name: string): string =>
@@ -117,9 +117,9 @@ describe("kube-span-port-is-open", () => {
 
   it("uses the configured port", async () => {
     const verdict = await violationsOf(kubeSpanPortIsOpen, behind(firewall("f", [mesh])), {
-      kubeSpanPort: 51_821,
+      kubeSpanPort: 51821,
     });
 
-    expect(verdict.violations).toEqual([closed("vps-0", "'f'", 51_821)]);
+    expect(verdict.violations).toEqual([closed("vps-0", "'f'", 51821)]);
   });
 });

@@ -46,7 +46,7 @@ describeRule(modelServerIsBehindItsProxy, {
       resources: [ollama(host)],
       findings: [listens(`"${host}"`)],
     })),
-    ...[{ number: 11_434 }, { name: "ollama" }].map((port) => ({
+    ...[{ number: 11434 }, { name: "ollama" }].map((port) => ({
       of: `an Ingress to port ${JSON.stringify(port)}`,
       resources: [
         manifest("networking.k8s.io/v1:Ingress", "llm", {

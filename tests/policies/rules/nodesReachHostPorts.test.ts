@@ -6,7 +6,7 @@ import { cluster, compliantCluster, configuration, deployment, node, release } f
 const game = (port: object = {}, pod: object = {}): Subject =>
   deployment("game", {
     ...pod,
-    containers: [{ name: "c", ports: [{ hostPort: 7_777, ...port }] }],
+    containers: [{ name: "c", ports: [{ hostPort: 7777, ...port }] }],
   });
 const hybrid = (...more: readonly Subject[]): readonly Subject[] => [...compliantCluster, ...more];
 const nameServer = deployment("ns2", {

@@ -12,7 +12,7 @@ import { PowerDnsApi, type RecordSet } from "./api";
 
 /** Directory of all files of the drill. */
 export const dnsDirectory = "/run/dns";
-export const ports = { dns: 5_353, web: 8_081 } as const;
+export const ports = { dns: 5353, web: 8081 } as const;
 
 /** The zone that every drill starts with. */
 export const zone = "drill.test.";
@@ -132,7 +132,7 @@ export async function openDnsStage() {
   const galera = await startGalera(hosts.slice(0, 3), "galera");
   const [first, second, home] = galera.members;
   if (!apiHost || !otherHost || !first || !second || !home) throw new RangeError("too few hosts");
-  const primary = await Service.open(drillAddress, 3_306, first.host.address);
+  const primary = await Service.open(drillAddress, 3306, first.host.address);
   void followPrimary(galera, primary);
   const writer = await startPowerDns("api", apiHost, drillAddress);
   const api = apiOf(writer);

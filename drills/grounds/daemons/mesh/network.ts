@@ -28,7 +28,7 @@ export const administrator: Client = { name: "admin", address: "203.0.113.1" };
 const internetHosts = [nodes.vps0, nodes.vps1, router, stranger, administrator];
 /** As at Hetzner. */
 const internetGateway = "172.31.1.1";
-const kubeSpanPort = 51_820;
+const kubeSpanPort = 51820;
 
 /** Configures links, addresses and routes of a machine; each line is a command of `ip`. */
 export const ip = (machine: string, ...lines: readonly string[]): Promise<string> =>

@@ -172,7 +172,7 @@ export async function serveLogs(
     onRead?.(pod);
     response.end(existsSync(logOf(pod)) ? readFileSync(logOf(pod)) : "");
   });
-  await once(logs.listen(10_250, address), "listening");
+  await once(logs.listen(10250, address), "listening");
 }
 
 /** Runs the pods of restic and of the backup server. @param powerFailure kills all of them */

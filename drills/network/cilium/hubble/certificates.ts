@@ -10,7 +10,7 @@ import { workDirectory } from "../../../grounds/cilium/sandbox";
 import type { CiliumStage } from "../../../grounds/cilium/stage";
 import { hubble } from "./client";
 
-export const agentPort = 4_244;
+export const agentPort = 4244;
 
 export interface KeyPair {
   readonly certificatePem: string;

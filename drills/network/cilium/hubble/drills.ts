@@ -40,7 +40,7 @@ const denied: Flow = {
   kind: "the router",
   from,
   to: "192.168.1.1",
-  port: 9_000,
+  port: 9000,
   expected: isDropped,
 };
 

@@ -25,7 +25,7 @@ import { addStorageClasses } from "../restores";
 import { relay } from "../../../../drills/grounds/daemons/relay";
 import { databaseCount, nasProgram, oneNodeProgram } from "./stack";
 
-const nasPort = 9_443;
+const nasPort = 9443;
 
 /** Serves the drill's bucket with a root that no image has. @returns that root */
 async function serveNas(): Promise<string> {

@@ -20,7 +20,7 @@ const withVolumes = (...paths: readonly string[]) => ({
 });
 const publishing = (...ports: readonly number[]) => ({
   ...blog,
-  ports: ports.map((publish, index) => ({ port: 2_000 + index, publish })),
+  ports: ports.map((publish, index) => ({ port: 2000 + index, publish })),
 });
 
 /** Problems of a stack file with these applications, as `path: message`. */
@@ -160,8 +160,8 @@ describe("applications in the stack file", () => {
     ],
     ["a published port of the Gateway", [publishing(443)], "belongs to the Gateway"],
     ["a published port of DNS", [publishing(53)], "belongs to the name servers"],
-    ["a published port of the cluster", [publishing(2_379)], "belongs to etcd"],
-    ["a published node port", [publishing(30_500)], "belongs to the node ports"],
+    ["a published port of the cluster", [publishing(2379)], "belongs to etcd"],
+    ["a published node port", [publishing(30500)], "belongs to the node ports"],
     [
       "a port that two publish",
       [publishing(22), { ...publishing(22), name: "b" }],
@@ -172,8 +172,8 @@ describe("applications in the stack file", () => {
       [publishing(...numbers(44))],
       "at most 45 ports, got 46",
     ],
-    ["a published port out of range", [publishing(70_000)], "apps[0].ports[0].publish: expected"],
-    ["a port out of range", [{ ...blog, port: 70_000 }], "apps[0].port: expected"],
+    ["a published port out of range", [publishing(70000)], "apps[0].ports[0].publish: expected"],
+    ["a port out of range", [{ ...blog, port: 70000 }], "apps[0].port: expected"],
   ])("rejects %s", (_, apps, problem) => {
     expect(problemsWith(...apps).join("\n")).toContain(problem);
   });
@@ -184,7 +184,7 @@ describe("applications in the stack file", () => {
   });
 
   it("accepts a host name for published ports, and one number for both protocols", () => {
-    const ports = ["tcp", "udp"].map((protocol) => ({ port: 22_000, protocol, publish: true }));
+    const ports = ["tcp", "udp"].map((protocol) => ({ port: 22000, protocol, publish: true }));
     expect(problemsWith({ ...blog, port: undefined, ports })).toEqual([]);
   });
 

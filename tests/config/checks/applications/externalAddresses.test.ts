@@ -2,7 +2,7 @@ import { validate } from "../../../../config/validate";
 import { features } from "../../../../features";
 import { settingsInput } from "../../../support/settings";
 
-const wiki = { name: "wiki", workloads: "external", site: "home", port: 3_000, ports: [2_222] };
+const wiki = { name: "wiki", workloads: "external", site: "home", port: 3000, ports: [2222] };
 const login = { provider: { issuer: "https://sso.example.net/realms/main" } };
 
 /** The fixes for an application that connects to the entry without pods. */

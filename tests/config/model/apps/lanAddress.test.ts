@@ -78,10 +78,10 @@ const one = (text: string): readonly unknown[] => [expect.stringContaining(text)
 it("gives an address only to an application that publishes its HTTP port", () => {
   expect(appOf(jellyfin).lanUrl).toBe(`http://${node}:8096`);
   expect(appOf({ use: "jellyfin", access: "home" }).lanUrl).toBeUndefined();
-  const udp = { ...jellyfin, ports: [{ port: 8_096, protocol: "udp", publish: true }] };
+  const udp = { ...jellyfin, ports: [{ port: 8096, protocol: "udp", publish: true }] };
   expect(appOf(udp).lanUrl).toBeUndefined();
   // Its deployed pods keep their variables.
-  const { port: _, ...own } = { ...notes, ports: [{ port: 3_001, publish: true }] };
+  const { port: _, ...own } = { ...notes, ports: [{ port: 3001, publish: true }] };
   expect(variables({ ...own, env: { URL: "$(HYBRID_URL)" } })["URL"]).toBe("http://notes.notes");
 });
 
@@ -101,7 +101,7 @@ it("warns of a deployed address only if it changes", () => {
     }),
   });
   expect(dataWarnings(deployed, [appOf(jellyfin)])).toEqual([]);
-  expect(dataWarnings(deployed, [appOf(inLan("jellyfin", 8_097))])).toEqual(
+  expect(dataWarnings(deployed, [appOf(inLan("jellyfin", 8097))])).toEqual(
     one(`no longer served at http://${node}:8096.`),
   );
 });
@@ -164,23 +164,23 @@ it.each<[string, readonly object[], object, string]>([
     withDomain,
     "which belongs to the home proxy",
   ],
-  ["on a port of the node", [inLan("jellyfin", 6_443)], {}, "which belongs to the Kubernetes API"],
+  ["on a port of the node", [inLan("jellyfin", 6443)], {}, "which belongs to the Kubernetes API"],
   ["on a port that browsers block", [inLan("jellyfin", 22)], {}, "got 22, which they block"],
   [
     "on the port of another application",
-    [jellyfin, inLan("paperless", 8_096)],
+    [jellyfin, inLan("paperless", 8096)],
     {},
     "which belongs to hybrid:apps[0]",
   ],
   [
     "twice",
-    [{ ...jellyfin, ports: [...jellyfin.ports, { port: 8_096, publish: 8_097 }] }],
+    [{ ...jellyfin, ports: [...jellyfin.ports, { port: 8096, publish: 8097 }] }],
     {},
     "expected each port once",
   ],
   [
     "within a range",
-    [{ ...jellyfin, ports: [{ port: 8_095, to: 8_097, publish: true }] }],
+    [{ ...jellyfin, ports: [{ port: 8095, to: 8097, publish: true }] }],
     {},
     "which the application has for HTTP",
   ],
@@ -189,7 +189,7 @@ it.each<[string, readonly object[], object, string]>([
 });
 
 it("blocks the ports that fetch blocks", async () => {
-  for (const port of [1, 81, 995, 6_000, 8_123, 10_080]) {
+  for (const port of [1, 81, 995, 6000, 8123, 10080]) {
     // The dispatcher gets no request for a bad port, and sends none.
     const dispatch = (): never => {
       throw new Error("allowed");
@@ -322,7 +322,7 @@ describe("the ready-made applications", () => {
     ["radarr", { RADARR__AUTH__METHOD: "Forms", RADARR__AUTH__REQUIRED: "Enabled" }],
     ["searxng", { SEARXNG_BASE_URL: `${url}/` }],
   ])("%s knows its address, and trusts no header of the LAN", (use, expected) => {
-    const all = variables(inLan(use, 8_081), { sharedStorage, login });
+    const all = variables(inLan(use, 8081), { sharedStorage, login });
     expect(Object.fromEntries(Object.keys(expected).map((name) => [name, all[name]]))).toEqual(
       expected,
     );
@@ -330,15 +330,15 @@ describe("the ready-made applications", () => {
 
   it("keep their other ports", () => {
     expect(appOf(inLan("syncthing")).ports).toEqual([
-      { port: 8_384, publish: true },
-      { port: 22_000, protocol: "tcp", publish: true },
-      { port: 22_000, protocol: "udp", publish: true },
+      { port: 8384, publish: true },
+      { port: 22000, protocol: "tcp", publish: true },
+      { port: 22000, protocol: "udp", publish: true },
     ]);
-    expect(appOf(inLan("prowlarr")).ports).toEqual([{ port: 9_696, publish: true }]);
+    expect(appOf(inLan("prowlarr")).ports).toEqual([{ port: 9696, publish: true }]);
   });
 
   it("pass the policy pack together", async () => {
-    const apps = working.map((use, index) => inLan(use, 8_200 + index));
+    const apps = working.map((use, index) => inLan(use, 8200 + index));
     const sections = stackOf(apps, { sharedStorage, policy });
     const { settings } = validate(sections, features);
     const keys = appSecretKeys(settings?.apps ?? []);
@@ -364,11 +364,11 @@ it("opens the port on the node to the LAN alone, and keeps the claims with a lat
   };
   const ofKind = (all: readonly JsonObject[], kind: string) =>
     all.filter((each) => each["kind"] === kind);
-  const objects = await objectsOf({ ...own, ports: [{ port: 80, publish: 8_080 }] });
+  const objects = await objectsOf({ ...own, ports: [{ port: 80, publish: 8080 }] });
   const services = ofKind(objects, "Service");
   expect(services.map((each) => objectsAt(each, "spec", "ports").map(({ port }) => port))).toEqual([
     [80],
-    [8_080],
+    [8080],
   ]);
   expect(services[1]?.["spec"]).toMatchObject({
     externalIPs: [node],

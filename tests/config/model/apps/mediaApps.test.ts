@@ -114,7 +114,7 @@ describe("Radarr", () => {
     const password = "<ADMIN_PASSWORD>";
     const fields = fieldsOf({
       host: "torrents.torrents",
-      port: 8_080,
+      port: 8080,
       username: "admin",
       password: "<QBITTORRENT_KEY>",
     });

@@ -77,7 +77,7 @@ it("refuses a key of the models without hybrid:inference", () => {
 
 it("refuses to publish the port behind the proxy of the login", () => {
   const apps = [
-    { use: "searxng", hostname: "find.example.org", ports: [{ port: 8_080, publish: true }] },
+    { use: "searxng", hostname: "find.example.org", ports: [{ port: 8080, publish: true }] },
   ];
   expect(problemsWith(features, { apps, login }).join()).toContain(
     "would bypass the proxy of the login",
@@ -91,7 +91,7 @@ describe("NUT", () => {
     ]);
     expect(resolved([{ use: "nut", env: { UPS_ADDRESS: "10.2.0.5" } }])).toMatchObject({
       egress: ["10.2.0.5:161/udp"],
-      ports: [{ port: 3_493, publish: false }],
+      ports: [{ port: 3493, publish: false }],
     });
   });
 

@@ -15,7 +15,7 @@ import { features } from "../../../../features";
 import { featureWith, settingsWith } from "../../../support/plannedFeatures";
 import { record } from "../../../support/record";
 
-const shop = { name: "shop", image: "ghcr.io/me/shop:1.0.0", site: "home", port: 8_080 } as const;
+const shop = { name: "shop", image: "ghcr.io/me/shop:1.0.0", site: "home", port: 8080 } as const;
 const gitea = { use: "gitea", hostname: "git.example.org" } as const;
 const login = { provider: { issuer: "https://sso.example.net/realms/main" } };
 

@@ -102,7 +102,7 @@ it.each<object>([
   { monitoring: {} },
   { login, ...tenant({ name: "users", group: "users" }) },
   { login: { ...login, adminGroup: 'The "admins"' } },
-  { smtp: { ...smtp, port: 2_465, security: "tls" } },
+  { smtp: { ...smtp, port: 2465, security: "tls" } },
   { gateway: { hostnames: ["www.home.lan"] }, certificates: { acme: { directory: secret } } },
 ])("%j has no problem", (sections) => {
   expect(report("hybrid", sections)).toEqual([]);

@@ -124,7 +124,7 @@ it("the fix of too little memory names a server type", () => {
 
 it.each([
   [{ network: { adminCidrs: "10.0.0.1" } }, "hybrid:network.adminCidrs[0]"],
-  [withApp({ ports: [70_000] }), "hybrid:apps[0].ports[0].port"],
+  [withApp({ ports: [70000] }), "hybrid:apps[0].ports[0].port"],
 ])(
   "the fix below another form, as in %j, is an edit: a command cannot reach it",
   (overrides, path) => {
