@@ -8,17 +8,46 @@ const referenceKey = /^existing|ref$|name$|path$|file$|(?:service)?accounttoken$
 /** In free text, "secretKey" is a field of a reference. */
 const lineWord =
   "(?:password|passwd|token|api[-_]?key|private[-_]?key|secret[-_]key|access[-_]key)";
-/** A line that sets a credential to a literal other than a boolean. `os.environ/NAME` is LiteLLM's reference to a variable. */
-const credentialLine = new RegExp(
-  `^[^#\\n]*\\b[\\w-]*${lineWord}["']?[ \\t]*[=:][ \\t]*(?!(?:true|false)(?:[\\s,}]|$))["']?(?!os\\.environ/)[^\\s"'$\\\\{}<(\\[]`,
-  "im",
-);
-/** In a file of code, only quoted text is a literal. */
-const codeLine = new RegExp(`\\b[\\w-]*${lineWord}["']?[ \\t]*[=:][ \\t]*["'\`][^"'\`$]`, "i");
-const codeFile = /\.js$/i;
-/** A string of Python, or a name that is assigned outside of strings and starts no lookup with a literal default. */
-const pythonName =
-  /("""[^]*?"""|'''[^]*?'''|".*?"|'.*?')|[=:][ \t]*(?![\w.]*\bget(?:env)?\([^(),]*,\s*(?:default=)?["'][^"'])[a-z_]\w*\b(?!["'])/gi;
+/** A name of a credential, up to the value that it gets. */
+const assignment = String.raw`\b[\w-]*${lineWord}["']?[ \t]*[=:][ \t]*`;
+
+/** How the files of one language set a credential to a literal. */
+interface Syntax {
+  /** Matches what reads a variable, and is removed first. Its first group stays. */
+  readonly variables?: RegExp;
+  readonly literalAssignment: RegExp;
+}
+
+/** Outside of comments, any value but a boolean or a reference. `os.environ/NAME` is LiteLLM's reference to a variable. */
+const settings: Syntax = {
+  literalAssignment: new RegExp(
+    String.raw`^[^#\n]*${assignment}(?!(?:true|false)(?:[\s,}]|$))["']?(?!os\.environ/)[^\s"'$\\{}<(\[]`,
+    "im",
+  ),
+};
+
+/** Only quoted text is a literal. */
+const javaScript: Syntax = {
+  literalAssignment: new RegExp(`${assignment}["'\`][^"'\`$]`, "i"),
+};
+
+const pythonString = `"""[^]*?"""|'''[^]*?'''|".*?"|'.*?'`;
+const lookupWithDefault = String.raw`[\w.]*\bget(?:env)?\([^(),]*,\s*(?:default=)?["'][^"']`;
+/** A name in front of a quote is the prefix of a string. */
+const assignedName = String.raw`[=:][ \t]*(?!${lookupWithDefault})[a-z_]\w*\b(?!["'])`;
+
+/** A string can contain settings, such as those of a connection. Outside of strings, a name is a variable. */
+const python: Syntax = {
+  variables: new RegExp(`(${pythonString})|${assignedName}`, "gi"),
+  literalAssignment: settings.literalAssignment,
+};
+
+function syntaxOf(fileName: string): Syntax {
+  if (fileName.toLowerCase().endsWith(".js")) return javaScript;
+  if (fileName.endsWith(".py")) return python;
+  return settings;
+}
+
 const privateKey = /-----BEGIN (?:[A-Z]+ )*PRIVATE KEY-----|AGE-SECRET-KEY-1/;
 
 /** Annotations, which may contain the hash of a Secret. */
@@ -29,14 +58,14 @@ export function isCredentialName(name: string): boolean {
   return credentialKey.test(name) && !referenceKey.test(name);
 }
 
+const holdsPrivateKey = (text: string): boolean => privateKey.test(text);
+
 /** Whether a file contains a private key or a credential. */
 export function holdsCredential(fileName: string, text: string): boolean {
-  const line = codeFile.test(fileName) ? codeLine : credentialLine;
-  const literals = fileName.endsWith(".py") ? text.replace(pythonName, "$1") : text;
-  return privateKey.test(text) || line.test(literals);
+  const { variables, literalAssignment } = syntaxOf(fileName);
+  const literals = variables ? text.replace(variables, "$1") : text;
+  return holdsPrivateKey(text) || literalAssignment.test(literals);
 }
-
-const holdsPrivateKey = (text: string): boolean => privateKey.test(text);
 
 /** Calls `visit` with the path of every literal credential in a record. */
 export function eachLiteral(value: unknown, visit: (path: string) => void, path = ""): void {
