@@ -1,8 +1,8 @@
 import type { ResourceValidationPolicy } from "@pulumi/policy";
 import { type Release, releaseOf } from "../read/releases";
 import { resourceRule, type RuleTexts, type Settings, type Threshold } from "./rule";
-import { collectUnknowns } from "./unknown";
 import { formatJson } from "../../config/base/values";
+import { checkEach } from "./unknown";
 
 /** A value that a release must have. */
 interface WantedValue {
@@ -20,12 +20,10 @@ export function chartRule<T extends Readonly<Record<string, Threshold>>>(
   return resourceRule(texts, (resource, settings, report) => {
     const release = releaseOf(resource);
     if (release?.chartName !== chartName) return;
-    collectUnknowns(
-      wanted(settings, release).map(({ path, expected, isRight }) => () => {
-        const value = release.value(path);
-        if (isRight(value)) return;
-        report({ subject: release.subject, actual: `${path} is ${formatJson(value)}`, expected });
-      }),
-    );
+    checkEach(wanted(settings, release), ({ path, expected, isRight }) => {
+      const value = release.value(path);
+      if (isRight(value)) return;
+      report({ subject: release.subject, actual: `${path} is ${formatJson(value)}`, expected });
+    });
   });
 }

@@ -19,54 +19,72 @@ import {
 } from "./rule";
 import { isAdvisory } from "./ruleLevels";
 import { isDeployedUnchanged, reasonToGoOn } from "./tolerance";
-import { collectUnknowns, known } from "./unknown";
+import { checkEach, known } from "./unknown";
 
 type Thresholds = Readonly<Record<string, Threshold>>;
 type Check<T> = (program: Program, settings: Settings<T>, report: Report) => void;
 
-/** Says where the finding comes from, and what it rests on. */
-function explained(finding: Finding, { inputs, assumptions }: Contents, fix: string): Finding {
+/** Adds what the pack has assumed about the resource of a finding. */
+function withAssumptions(finding: Finding, { assumptions }: Contents): Finding {
+  const assumed = assumptions.get(finding.urn ?? "");
+  if (assumed === undefined) return finding;
+  return { ...finding, actual: `${finding.actual} (assumed: ${assumed.join("; ")})` };
+}
+
+/** The owner cannot edit a rendered object, so its fix names the chart or the directory. */
+function withSourceInFix(finding: Finding, { inputs }: Contents, generalFix: string): Finding {
   const resource = inputs.find(({ urn }) => urn === finding.urn);
   const inside = resource && insideOf(resource);
-  const assumed = assumptions.get(finding.urn ?? "");
-  const isPart = inside?.isRendered === true && inside.subject !== finding.subject;
-  return {
-    ...finding,
-    ...(assumed && { actual: `${finding.actual} (assumed: ${assumed.join("; ")})` }),
-    ...(isPart && { fix: `in the values or files of ${inside.subject}, ${finding.fix ?? fix}` }),
-  };
+  const isOfRenderedObject = inside?.isRendered === true && inside.subject !== finding.subject;
+  if (!isOfRenderedObject) return finding;
+  const fix = finding.fix ?? generalFix;
+  return { ...finding, fix: `in the values or files of ${inside.subject}, ${fix}` };
 }
+
+/** The same resource with the same value. One check has written both, so their wording decides nothing. */
+const isSameViolation = (first: Finding, second: Finding): boolean =>
+  first.subject === second.subject && first.actual === second.actual;
 
 /**
- * Compares findings with those on the resources as they have registered, which is all that earlier releases read.
+ * Marks a finding that earlier releases did not have. They read only the resources as these have registered.
  *
- * @param readEarlier these findings
+ * @param earlier the findings of the same check on those resources
  */
-function comparing(contents: Contents, readEarlier: () => readonly Finding[]) {
-  let earlier: readonly Finding[] | undefined;
-  return (finding: Finding): Pick<Finding, "isNew" | "formerSubjects"> => {
-    if (contents.inputs === programInputs.resources) return {};
-    earlier ??= readEarlier();
-    const { subject, actual, urn } = finding;
-    const sources = contents.inputs.filter(insideOf);
-    const source = sources.find((resource) => resource.urn === urn);
-    // The verdict on a chart can depend on its download, and a finding without a resource is a sum.
-    const canVary = source !== undefined || (urn === undefined && sources.length > 0);
-    const isNew =
-      finding.isNew === true ||
-      (canVary && reasonToGoOn() !== undefined) ||
-      !earlier.some((other) => other.subject === subject && other.actual === actual);
-    const isRendered = source !== undefined && insideOf(source)?.isRendered === true;
-    const byValues = isRendered ? earlier.filter((other) => other.urn === urn) : [];
-    return { isNew, formerSubjects: byValues.map((other) => other.subject) };
-  };
+function comparedWith(earlier: readonly Finding[], finding: Finding, contents: Contents): Finding {
+  const { urn } = finding;
+  const sources = contents.inputs.filter(insideOf);
+  const source = sources.find((resource) => resource.urn === urn);
+
+  // The verdict on a chart can depend on its download, and a finding without a resource is a sum.
+  const isSumWithSources = urn === undefined && sources.length > 0;
+  const canVary = source !== undefined || isSumWithSources;
+  const mustNotStop = canVary && reasonToGoOn() !== undefined;
+  const wasFound = earlier.some((earlierFinding) => isSameViolation(earlierFinding, finding));
+  const isNew = finding.isNew === true || mustNotStop || !wasFound;
+
+  const isRendered = source !== undefined && insideOf(source)?.isRendered === true;
+  const byValues = isRendered ? earlier.filter((earlierFinding) => earlierFinding.urn === urn) : [];
+  return { ...finding, isNew, formerSubjects: byValues.map(({ subject }) => subject) };
 }
 
+/** What a check finds, as far as the values are known. */
+function findingsOf<T>(check: Check<T>, program: Program, settings: Settings<T>): Finding[] {
+  const findings: Finding[] = [];
+  known(() => {
+    check(program, settings, (finding) => {
+      findings.push(finding);
+    });
+  });
+  return findings;
+}
+
+/** Why a finding does not stop this run; undefined if it does. */
 function toleranceOf({ isNew, urn, isDeployed }: Finding): string | undefined {
   if (!isNew) return undefined;
-  const isUnchanged = (): boolean =>
-    isDeployed?.() === true || (urn !== undefined && isDeployedUnchanged(urn));
-  return reasonToGoOn() ?? (isUnchanged() ? "it is deployed and unchanged" : undefined);
+  const reason = reasonToGoOn();
+  if (reason !== undefined) return reason;
+  const isUnchanged = isDeployed?.() === true || (urn !== undefined && isDeployedUnchanged(urn));
+  return isUnchanged ? "it is deployed and unchanged" : undefined;
 }
 
 /**
@@ -79,19 +97,18 @@ export function contentRule<T extends Thresholds>(
 ): StackValidationPolicy {
   const ruleOn = (contents: Contents): StackValidationPolicy =>
     stackRule(texts, (resources, settings, report) => {
-      const compare = comparing(contents, () => {
-        const findings: Finding[] = [];
-        known(() => {
-          check({ inputs: programInputs.resources, resources }, settings, (finding) => {
-            findings.push(finding);
-          });
-        });
-        return findings;
-      });
+      const registered = { inputs: programInputs.resources, resources };
+      // The second run of the check is needed only after a finding.
+      let earlier: readonly Finding[] | undefined;
+      const compared = (finding: Finding): Finding => {
+        if (contents.inputs === registered.inputs) return finding;
+        earlier ??= findingsOf(check, registered, settings);
+        return comparedWith(earlier, finding, contents);
+      };
       check({ inputs: contents.inputs, resources }, settings, (found) => {
-        const finding = { ...found, ...compare(found) };
+        const finding = withAssumptions(compared(found), contents);
         report({
-          ...explained(finding, contents, texts.remediationSteps),
+          ...withSourceInFix(finding, contents, texts.remediationSteps),
           tolerance: () => (isAdvisory(texts) ? undefined : toleranceOf(finding)),
         });
       });
@@ -119,14 +136,11 @@ export function objectRule<T extends Thresholds>(
     if (!isOpaqueRelease(resource)) check(resource, settings, report);
   });
   const atTheEnd = contentRule(texts, ({ inputs }, settings, report) => {
-    const sources = inputs.filter(isReadAtTheEnd);
-    collectUnknowns(
-      sources.map((resource) => () => {
-        check(resource, settings, (finding) => {
-          report({ urn: resource.urn, ...finding });
-        });
-      }),
-    );
+    checkEach(inputs.filter(isReadAtTheEnd), (resource) => {
+      check(resource, settings, (finding) => {
+        report({ urn: resource.urn, ...finding });
+      });
+    });
   });
   return { ...beforeCreation, ...atTheEnd };
 }

@@ -24,3 +24,6 @@ export const stableSubject = (subject: string): string =>
   subject.replaceAll(/(?<=['/])([^'/]+?)-[0-9a-f]{8}(?=['.])/g, (generated, pulumiName: string) =>
     hasGeneratedName(pulumiName) ? pulumiName : generated,
   );
+
+/** The same for a name without quotes. */
+export const stableName = (name: string): string => stableSubject(`'${name}'`).slice(1, -1);

@@ -19,12 +19,12 @@ export function oncePerResource<R extends Known, T>(read: (resource: R) => T): (
 
 /** The same for a reader that calls `visit` several times, where some values may be unknown. */
 export function showingOnce<R extends Known, T>(
-  show: (resource: R, visit: (one: T) => void) => void,
-): (resource: R, visit: (one: T) => void) => void {
+  show: (resource: R, visit: (item: T) => void) => void,
+): (resource: R, visit: (item: T) => void) => void {
   const found = oncePerResource((resource: R) => {
     const all: T[] = [];
     try {
-      show(resource, (one) => all.push(one));
+      show(resource, (item) => all.push(item));
       return { all, rest: [] };
     } catch (error) {
       if (missingIn(error) === undefined) throw error;
@@ -39,8 +39,8 @@ export function showingOnce<R extends Known, T>(
     const { all, rest } = found(resource);
     if (all.length + rest.length === 0) return;
     collectUnknowns([
-      ...all.map((one) => () => {
-        visit(one);
+      ...all.map((item) => () => {
+        visit(item);
       }),
       ...rest,
     ]);

@@ -41,15 +41,16 @@ function eachTrace(
       eachWorkload(resource, ({ subject, podSpec }) => {
         eachContainer(podSpec, ({ container }) => {
           const image = valueAt(container, "image");
-          if (image !== undefined) visit(repositoryOf(toText(image)), "image", () => subject);
-          if (image !== undefined) visit(toText(image), "image", () => subject);
+          if (image === undefined) return;
+          visit(repositoryOf(toText(image)), "image", () => subject);
+          visit(toText(image), "image", () => subject);
         });
       });
     },
     () => {
-      eachObject(resource, (one) => {
-        const { kind, group, object } = one;
-        const subject = () => one.subject;
+      eachObject(resource, (manifest) => {
+        const { kind, group, object } = manifest;
+        const subject = () => manifest.subject;
         visit(group, "API group", subject);
         if (kind === "StorageClass")
           visit(String(valueAt(object, "provisioner")), "provisioner", subject);

@@ -25,6 +25,7 @@ import { RunNotes } from "./runNotes";
 import { offerLine, stackFileLine } from "./stackFileLine";
 import { notingUnchecked } from "./uncheckedValues";
 import { withoutSecrets } from "./secretValues";
+import { type Violation, violationText } from "./violation";
 
 /** A violation: the resource, its value, and the expected value. */
 export interface Finding {
@@ -51,11 +52,10 @@ export interface Finding {
   readonly tolerance?: () => string | undefined;
 }
 
-export const toleratedViolations = new RunNotes<{
-  readonly message: string;
-  readonly urn: string | undefined;
-}>();
+/** For `tolerated-violations-are-listed`. */
+export const toleratedViolations = new RunNotes<Violation & { readonly urn: string | undefined }>();
 
+/** For `volumes-are-counted`, which lists the last finding of each `limit`. */
 export const toleratedFindings = new RunNotes<Finding & { readonly limit: string }>();
 
 export type Report = (finding: Finding) => void;
@@ -116,49 +116,95 @@ function settingsFor<T extends Thresholds>({
   return (configured) => ({ ...defaults, ...settingsOfShape(rule), ...configured }) as Settings<T>;
 }
 
+/** An exemption names the subject, its former name, or all subjects that it replaces. */
+function isExempted(
+  { subject, formerSubject = subject, formerSubjects = [] }: Finding,
+  { exemptions = [] }: Exempting,
+): boolean {
+  const hasExemption = (name: string): boolean => isExempt(exemptions, name);
+  if (hasExemption(subject) || hasExemption(formerSubject)) return true;
+  return formerSubjects.length > 0 && formerSubjects.every(hasExemption);
+}
+
+/** The parts of a finding that are printed. */
+type ShownFinding = Pick<Finding, "subject" | "actual" | "expected" | "urn" | "allowedBy"> & {
+  readonly fix: string;
+};
+
+/** The finding with a stable subject, with the most specific fix, and without secrets. */
+function shownFinding(finding: Finding, texts: RuleTexts<Thresholds>, urn: string): ShownFinding {
+  const subject = stableSubject(finding.subject);
+  const fix = patchFix(texts.name, urn) ?? finding.fix;
+  // The subjects that are not printed must not make a value count as a secret of this finding.
+  const { earlierVolumes: _volumes, formerSubjects: _subjects, ...printed } = finding;
+  const shown = withoutSecrets({ ...printed, subject, fix }, urn);
+  return { ...shown, fix: shown.fix ?? texts.remediationSteps };
+}
+
+const problemOf = ({ subject, actual, expected }: ShownFinding): string =>
+  `${subject}: ${actual}, expected ${expected}`;
+
+function noteEarlierVolumes(
+  rule: string,
+  { subject, actual, expected, allowedBy, fix }: ShownFinding,
+  earlierVolumes: readonly string[],
+  limit: string,
+): void {
+  toleratedFindings.note({
+    limit,
+    subject,
+    actual: `${actual} with the volumes of ${earlierVolumes.join(", ")}, which earlier releases did not count`,
+    expected,
+    fix: allowedBy ? `to keep them, write ${stackFileLine(rule, allowedBy)}` : fix,
+  });
+}
+
+function noteTolerated(rule: string, finding: ShownFinding, reason: string): void {
+  const { allowedBy, fix, urn } = finding;
+  const orKeep = allowedBy ? ` To keep it, write ${stackFileLine(rule, allowedBy)}` : "";
+  toleratedViolations.note({
+    problem: `${problemOf(finding)}. ${rule} does not refuse this, because ${reason}`,
+    fix: fix + orKeep,
+    urn,
+  });
+}
+
+function messageOf(rule: string, finding: ShownFinding): string {
+  const { allowedBy, fix } = finding;
+  const offer = allowedBy === undefined ? "" : offerLine(rule, allowedBy);
+  return violationText({ problem: problemOf(finding), fix }) + offer;
+}
+
+/** @param ownUrn the resource that a rule about single resources reads */
 function reporter(
   texts: RuleTexts<Thresholds>,
   configured: Exempting,
   report: ReportViolation,
   ownUrn = "",
 ): Report {
-  const { name, remediationSteps, thresholds } = texts;
+  const { name, thresholds } = texts;
   noteExpired(name, configured);
   noteUnknownSettings(name, configured, Object.keys(thresholds));
-  const hasExemption = (subject: string): boolean => isExempt(configured.exemptions ?? [], subject);
-  return ({ earlierVolumes = [], formerSubjects = [], tolerance, ...finding }) => {
-    const subjects = [finding.subject, finding.formerSubject ?? finding.subject];
-    if (subjects.some(hasExemption)) return;
-    if (formerSubjects.length > 0 && formerSubjects.every(hasExemption)) return;
-    const stable = {
-      ...finding,
-      subject: stableSubject(finding.subject),
-      fix: patchFix(name, finding.subject) ?? finding.fix,
-    };
-    const shown = withoutSecrets(stable, finding.urn ?? ownUrn);
-    const { subject, actual, expected, urn, allowedBy, fix = remediationSteps } = shown;
+  return (finding) => {
+    if (isExempted(finding, configured)) return;
+    const { earlierVolumes = [], tolerance, urn = ownUrn } = finding;
+    const shown = shownFinding(finding, texts, urn);
+
     if (earlierVolumes.length > 0) {
-      toleratedFindings.note({
-        limit: ownUrn === "" ? subject : name,
-        subject,
-        actual: `${actual} with the volumes of ${earlierVolumes.join(", ")}, which earlier releases did not count`,
-        expected,
-        fix: allowedBy ? `to keep them, write ${stackFileLine(name, allowedBy)}` : fix,
-      });
+      const limit = ownUrn === "" ? shown.subject : name;
+      noteEarlierVolumes(name, shown, earlierVolumes, limit);
       return;
     }
     const reason = tolerance?.();
     if (reason !== undefined) {
-      const orKeep = allowedBy ? ` To keep it, write ${stackFileLine(name, allowedBy)}` : "";
-      const message = `${subject}: ${actual}, expected ${expected}. ${name} does not refuse this, because ${reason}. Fix: ${fix}${orKeep}`;
-      toleratedViolations.note({ message, urn });
+      noteTolerated(name, shown, reason);
       return;
     }
-    const permission = allowedBy === undefined ? "" : offerLine(name, allowedBy);
-    const message = `${subject}: ${actual}, expected ${expected}. Fix: ${fix}${permission}`;
+    const message = messageOf(name, shown);
     // An object of a YAML file registers with the file, and as a resource of its own.
-    const isOfYaml = (urn ?? ownUrn).includes("kubernetes:yaml");
-    if (!isOfYaml || programInputs.isNew(`${name} ${message}`)) report(message, urn);
+    const isRepeated =
+      urn.includes("kubernetes:yaml") && !programInputs.isNew(`${name} ${message}`);
+    if (!isRepeated) report(message, finding.urn);
   };
 }
 
@@ -175,8 +221,8 @@ export function resourceRule<T extends Thresholds>(
       const configured = resource.getConfig();
       const settings = settingsOf(configured);
       const report = reporter(texts, configured, reportViolation, resource.urn);
-      const of = { rule: texts.name, resource: shownResource(resource), isOfStack: false };
-      notingUnchecked(of, () => {
+      const scope = { rule: texts.name, resource: shownResource(resource), isOfStack: false };
+      notingUnchecked(scope, () => {
         check(resource, settings, report);
       });
     },

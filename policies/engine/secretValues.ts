@@ -53,25 +53,28 @@ export function withoutSecrets<Finding extends Parts>(finding: Finding, urn: str
   const json = JSON.stringify(finding);
   // The name of a Service stays, although a Secret repeats it.
   const ofOthers = all
-    .flatMap((one) => one.secrets)
-    .filter((one) => one.length > 3 && json.includes(JSON.stringify(one).slice(1, -1)))
-    .filter((one) => !all.some((other) => other.clear.some((text) => text.includes(one))));
+    .flatMap((texts) => texts.secrets)
+    .filter((secret) => secret.length > 3 && json.includes(JSON.stringify(secret).slice(1, -1)))
+    .filter((secret) => !all.some((texts) => texts.clear.some((text) => text.includes(secret))));
   const whole = [...secrets, ...ofOthers];
   const hide = (text: string, values: readonly string[], bare: readonly string[] = []): string =>
     masked(withoutDecrypted(text), secretMask, {
-      anywhere: [...values.filter((one) => !isAmbiguous(one) && !keys.includes(one)), ...bare],
+      anywhere: [
+        ...values.filter((value) => !isAmbiguous(value) && !keys.includes(value)),
+        ...bare,
+      ],
       quoted: values,
     });
   const { subject, actual, expected, fix, allowedBy } = finding;
   const shown = hide(actual, [...whole, ...secrets.flatMap(piecesOf), ...keys], fields);
-  const unpublished = whole.filter((one) => !clear.includes(one));
+  const unpublished = whole.filter((secret) => !clear.includes(secret));
   const offer = JSON.stringify(allowedBy ?? {});
   return {
     ...finding,
     subject: hide(
       subject,
       unpublished,
-      fields.filter((one) => !clear.includes(one)),
+      fields.filter((field) => !clear.includes(field)),
     ),
     actual: shown,
     expected: hide(expected, unpublished),

@@ -7,44 +7,51 @@ import { provisionerPlaces } from "../read/programClaims";
 import { eachProgramWorkload } from "../read/programWorkloads";
 import { withServerPlacement } from "../read/servers";
 import { volumesOf } from "../read/volumes/workloadVolumes";
-import { stableSubject } from "./generatedNames";
 import { nameList } from "./nameList";
 import type { Finding, Program, Report } from "./rule";
 import { collectUnknowns, known } from "./unknown";
 import { eachObject, type KubernetesObject } from "../read/kubernetesObjects";
 import { elementReaders, isRecord, toText, valueAt } from "../../config/base/values";
 import { someContainer, type Workload } from "../read/workloads";
+import { stableName } from "./generatedNames";
+
+const nameServerImage = /(?:^|\/)pdns-auth/;
 
 /** Whether a workload is an authoritative name server. */
 export const isNameServer = ({ podSpec }: Workload): boolean =>
   someContainer(podSpec, (container) =>
-    /(?:^|\/)pdns-auth/.test(repositoryOf(toText(valueAt(container, "image")))),
+    nameServerImage.test(repositoryOf(toText(valueAt(container, "image")))),
   );
 
 const hasPort = (owner: unknown, key: string, port: number): boolean =>
   elementReaders(valueAt(owner, "ports")).some((read) => valueAt(read(), key) === port);
 
-/** Returns a test of whether a workload serves a port of its node: as a host port, or by a Service with `externalIPs`. */
-export function takesPort({ inputs }: Program, port: number): (workload: Workload) => boolean {
+/** The Services that take a port on the addresses of nodes. */
+function servicesOnNodes({ inputs }: Program, port: number): readonly KubernetesObject[] {
   const services: KubernetesObject[] = [];
   for (const resource of inputs) {
-    eachObject(resource, (one) => {
-      if (one.kind !== "Service") return;
-      const spec = valueAt(one.object, "spec");
-      if (hasPort(spec, "port", port) && valueAt(spec, "externalIPs") !== undefined)
-        services.push(one);
+    eachObject(resource, (manifest) => {
+      if (manifest.kind !== "Service") return;
+      const spec = valueAt(manifest.object, "spec");
+      if (!hasPort(spec, "port", port)) return;
+      if (valueAt(spec, "externalIPs") !== undefined) services.push(manifest);
     });
   }
-  const selects = (service: KubernetesObject, workload: Workload): boolean => {
-    const selector = valueAt(service.object, "spec", "selector");
-    return (
-      isRecord(selector) &&
-      Object.entries(selector).every(
-        ([key, value]) => valueAt(workload.podMetadata, "labels", key) === value,
-      ) &&
-      service.namespace === workload.namespace()
-    );
-  };
+  return services;
+}
+
+function selects(service: KubernetesObject, workload: Workload): boolean {
+  const selector = valueAt(service.object, "spec", "selector");
+  if (!isRecord(selector)) return false;
+  const hasLabels = Object.entries(selector).every(
+    ([key, value]) => valueAt(workload.podMetadata, "labels", key) === value,
+  );
+  return hasLabels && service.namespace === workload.namespace();
+}
+
+/** Returns a test of whether a workload serves a port of its node: as a host port, or by a Service with `externalIPs`. */
+export function takesPort(program: Program, port: number): (workload: Workload) => boolean {
+  const services = servicesOnNodes(program, port);
   return (workload) =>
     services.some((service) => selects(service, workload)) ||
     someContainer(workload.podSpec, (container) => hasPort(container, "hostPort", port));
@@ -75,11 +82,12 @@ export function possibleNodes(workload: Workload, { inputs }: Program): readonly
     programNodes(inputs),
   );
   // The pods of a DaemonSet are not free to choose their node.
-  if (workload.kind === "DaemonSet" || new Set(nodes.map(({ site }) => site)).size < 2)
-    return nodes;
+  if (workload.kind === "DaemonSet") return nodes;
+  const sites = new Set(nodes.map(({ site }) => site));
+  if (sites.size < 2) return nodes;
   const volumes = volumesOf(workload, inputs);
-  const site = volumes.find(({ place }) => place === "vps" || place === "home")?.place;
-  return nodes.filter((node) => site === undefined || node.site === site);
+  const volumeSite = volumes.find(({ place }) => place === "vps" || place === "home")?.place;
+  return volumeSite === undefined ? nodes : nodes.filter(({ site }) => site === volumeSite);
 }
 
 function fixFor(
@@ -115,14 +123,17 @@ export function checkSite(
   const check = (workload: Workload, resource: ResourceValidationArgs): void => {
     const { subject, chart, isPlaceable } = workload;
     const belonging = belongingOf(workload, resource);
-    if (belonging === undefined || (!isPlaceable && chart === undefined)) return;
+    if (belonging === undefined) return;
+    const canBePlaced = isPlaceable || chart !== undefined;
+    if (!canBePlaced) return;
     const { site, reason, isNew } = belonging;
-    const name = stableSubject(`'${workload.name}'`).slice(1, -1);
+    const name = stableName(workload.name);
     const elsewhere = possibleNodes(workload, program).filter((node) => node.site !== site);
     if (elsewhere.length === 0 || workloads.includes(name)) return;
+    const mayRun = `may run on ${nodeList(elsewhere)}`;
     report({
       subject,
-      actual: `${reason === undefined ? "" : `${reason}, and `}may run on ${nodeList(elsewhere)}`,
+      actual: reason === undefined ? mayRun : `${reason}, and ${mayRun}`,
       expected: `site ${site} only`,
       fix: fixFor(workload, site, program, resource),
       allowedBy: belonging.allowedBy ?? { workloads: [...workloads, name] },

@@ -140,11 +140,11 @@ export function declaredFeatures(
     ["apps", ...Object.keys(features)].map((key) => [key, parseSection(config[`hybrid:${key}`])]),
   );
   return new Map(
-    enabledFeatures(cleanForm(sections, written) as Section, features).map((one) => {
-      const { schema, charts, privileges = {} } = one.feature;
-      const own = schema.safeParse(one.written).data;
-      const isUnused = own !== undefined && one.feature.usesCharts?.(own) === false;
-      return [one.key, { charts: isUnused ? [] : charts, privileges, own }];
+    enabledFeatures(cleanForm(sections, written) as Section, features).map((enabled) => {
+      const { schema, charts, privileges = {} } = enabled.feature;
+      const own = schema.safeParse(enabled.written).data;
+      const isUnused = own !== undefined && enabled.feature.usesCharts?.(own) === false;
+      return [enabled.key, { charts: isUnused ? [] : charts, privileges, own }];
     }),
   );
 }

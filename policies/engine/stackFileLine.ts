@@ -26,7 +26,9 @@ export function stackFileLine(rule: string, settings: Section): string {
   const policy: Record<string, unknown> = {};
   const rest: Record<string, unknown> = {};
   for (const [setting, value] of Object.entries(settings)) {
-    const short = shortKeys.find((one) => one.rule === rule && one.setting === setting);
+    const short = shortKeys.find(
+      (candidate) => candidate.rule === rule && candidate.setting === setting,
+    );
     const [first, second] = short?.key.split(".") ?? [];
     if (first === undefined) rest[setting] = value;
     else if (second === undefined) policy[first] = value;

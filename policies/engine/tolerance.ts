@@ -32,8 +32,10 @@ const decisiveInputs = [
 function isSame(now: unknown, deployed: unknown): boolean {
   if (isSecret(now) || isSecret(deployed)) return isSecret(now) === isSecret(deployed);
   if (isAsset(now) && isAsset(deployed)) return now["hash"] === deployed["hash"];
-  if (Array.isArray(now) && Array.isArray(deployed))
-    return now.length === deployed.length && now.every((item, at) => isSame(item, deployed[at]));
+  if (Array.isArray(now) && Array.isArray(deployed)) {
+    if (now.length !== deployed.length) return false;
+    return now.every((item, index) => isSame(item, deployed[index]));
+  }
   if (!isRecord(now) || !isRecord(deployed)) return (now ?? "") === (deployed ?? "");
   return Object.keys({ ...now, ...deployed }).every((key) => isSame(now[key], deployed[key]));
 }

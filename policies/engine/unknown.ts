@@ -82,6 +82,15 @@ export function collectUnknowns(checks: Iterable<() => void>): void {
   if (statements.size > 0) throw uncheckedBecause([...statements], all);
 }
 
+/** Runs one check on each item, as `collectUnknowns` runs several. */
+export function checkEach<Item>(items: readonly Item[], check: (item: Item) => void): void {
+  collectUnknowns(
+    items.map((item) => () => {
+      check(item);
+    }),
+  );
+}
+
 /** Adds the name of the resource to errors about unknown properties. The SDK only has their path. */
 export function namingUnknowns<T>(properties: T, resource: string): T {
   // A proxy must return the methods of lists unchanged.

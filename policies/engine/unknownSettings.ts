@@ -72,8 +72,8 @@ export function noteUnknownSettings(
   configured: object,
   settings: readonly string[],
 ): void {
-  for (const one of unknownSettingsOf(rule, configured, settings))
-    unknownSettings.set(one.what, one);
+  for (const unknown of unknownSettingsOf(rule, configured, settings))
+    unknownSettings.set(unknown.what, unknown);
 }
 
 /** A published pack has no stack file next to it. */

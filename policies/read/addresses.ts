@@ -29,7 +29,8 @@ export function reach(
 /** Prefix length of a network in bits. */
 export function prefixBits(source: string): number {
   const [address = "", bits] = source.split("/");
-  return bits === undefined ? (isIPv4(address) ? 32 : 128) : Number(bits);
+  if (bits !== undefined) return Number(bits);
+  return isIPv4(address) ? 32 : 128;
 }
 
 /** Whether a network contains all addresses of a source. */

@@ -13,6 +13,10 @@ interface AttachedFirewalls {
   readonly requireAll: () => void;
 }
 
+/** "" for a new firewall. Some providers also return no id for an existing one. */
+const idOf = (firewall: PolicyResource): string =>
+  known(() => String(firewall.props["id"] ?? ""))?.value ?? "";
+
 /**
  * Reads the firewalls of an input. The id of a new firewall is unknown, but the engine knows which
  * resource it comes from.
@@ -34,20 +38,23 @@ export function attachedFirewalls(
     return { managed: sources, foreignIds: [], requireAll: requireIds };
   }
 
-  const values = input === "firewallId" ? [whole] : elementReaders(whole?.value).map(known);
-  const ids = values.flatMap((box) => (box === undefined ? [] : [String(box.value)]));
-  const idOf = (firewall: PolicyResource): string =>
-    known(() => String(firewall.props["id"] ?? ""))?.value ?? "";
-  const named = sources.filter((firewall) => ids.includes(idOf(firewall)));
-  // New firewalls have no id yet, and some providers return none for existing ones.
-  const unnamed = sources.filter((firewall) => idOf(firewall) === "");
+  const elements = input === "firewallId" ? [whole] : elementReaders(whole?.value).map(known);
+  const knownIds = elements.flatMap((element) => (element ? [String(element.value)] : []));
+  const unknownIdCount = elements.length - knownIds.length;
 
-  const ownIds = named.map(idOf);
-  const leftIds = ids.filter((id) => !ownIds.includes(id));
-  const unknownIds = values.length - ids.length;
+  const matched = sources.filter((firewall) => knownIds.includes(idOf(firewall)));
+  const firewallsWithoutId = sources.filter((firewall) => idOf(firewall) === "");
+  const matchedIds = matched.map(idOf);
+  const unmatchedIds = knownIds.filter((id) => !matchedIds.includes(id));
+
+  // Each firewall without an id explains one id: first the unknown ones, then the unmatched ones.
+  const hasUnexplainedIds = unmatchedIds.length + unknownIdCount > 0;
+  const spareFirewalls = Math.max(0, firewallsWithoutId.length - unknownIdCount);
+  const hasForeignIds = unmatchedIds.length > spareFirewalls;
+  const mayHaveForeignIds = unknownIdCount > firewallsWithoutId.length;
   return {
-    managed: [...named, ...(leftIds.length + unknownIds > 0 ? unnamed : [])],
-    foreignIds: leftIds.length > Math.max(0, unnamed.length - unknownIds) ? leftIds : [],
-    requireAll: unknownIds > unnamed.length ? requireIds : () => undefined,
+    managed: hasUnexplainedIds ? [...matched, ...firewallsWithoutId] : matched,
+    foreignIds: hasForeignIds ? unmatchedIds : [],
+    requireAll: mayHaveForeignIds ? requireIds : () => undefined,
   };
 }

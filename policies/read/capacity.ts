@@ -10,17 +10,25 @@ import { listAt } from "./lists";
 /** The effective request of a pod for one resource. A limit is the default of its request. */
 export function podRequest(podSpec: unknown, resource: string): number {
   if (resource === "pods") return 1;
-  const at = (one: unknown, kind: string) =>
-    parseQuantity(valueAt(one, "resources", kind, resource));
-  const request = (one: unknown): number => at(one, "requests") ?? at(one, "limits") ?? 0;
-  let [sidecars, peak] = [0, 0];
+  const amountOf = (owner: unknown, kind: "requests" | "limits"): number | undefined =>
+    parseQuantity(valueAt(owner, "resources", kind, resource));
+  const requestOf = (owner: unknown): number =>
+    amountOf(owner, "requests") ?? amountOf(owner, "limits") ?? 0;
+
+  // Init containers run one at a time, beside the sidecars that have started before them.
+  let sidecars = 0;
+  let initPeak = 0;
   for (const container of listAt(podSpec, "initContainers")) {
-    peak = Math.max(peak, sidecars + request(container));
-    if (valueAt(container, "restartPolicy") === "Always") sidecars += request(container);
+    initPeak = Math.max(initPeak, sidecars + requestOf(container));
+    if (valueAt(container, "restartPolicy") === "Always") sidecars += requestOf(container);
   }
-  const main = sum(listAt(podSpec, "containers").map(request));
-  const own = at(podSpec, "requests") ?? (Math.max(peak, sidecars + main) || request(podSpec));
-  return own + (parseQuantity(valueAt(podSpec, "overhead", resource)) ?? 0);
+  const running = sidecars + sum(listAt(podSpec, "containers").map(requestOf));
+  const ofContainers = Math.max(initPeak, running);
+
+  // The pod's own limit counts only if no container requests anything.
+  const request = amountOf(podSpec, "requests") ?? (ofContainers || requestOf(podSpec));
+  const overhead = parseQuantity(valueAt(podSpec, "overhead", resource)) ?? 0;
+  return request + overhead;
 }
 
 /** What Talos reserves, the kubelet's eviction threshold, and the requests of the static pods. */
@@ -28,6 +36,17 @@ const ofWorker = { cores: 0.05, memoryMiB: 384 + 100, pods: 0 };
 const ofControlPlane = { cores: 0.05 + 0.26, memoryMiB: 512 + 100 + 832, pods: 3 };
 /** An estimate: only a running node reports what its firmware and kernel take. */
 const afterKernel = (memoryMiB: number): number => memoryMiB * 0.98 - 256;
+
+const defaultMaxPods = 110;
+/** With any of these settings of the kubelet, the reserves are not those of Talos. */
+const reserveSettings = ["systemReserved", "kubeReserved", "reservedSystemCPUs", "evictionHard"];
+
+/** No resource has the size of an existing machine, but the stack file has. */
+function statedSize(node: ResourceValidationArgs, key: "cores" | "memoryMiB"): unknown {
+  const entries = [currentStack().statedNodes].flat();
+  const entry = entries.find((candidate) => valueAt(candidate, "name") === node.props["hostname"]);
+  return valueAt(entry, key);
+}
 
 /** What a node has of a resource for the pods of the program; NaN if the program does not state it. */
 export function allocatable(
@@ -37,27 +56,25 @@ export function allocatable(
   kubelet: (key: string) => unknown,
 ): number {
   const system = node.props["role"] === "controlplane" ? ofControlPlane : ofWorker;
-  if (resource === "pods") return Number(kubelet("maxPods") ?? 110) - system.pods;
-  if (["systemReserved", "kubeReserved", "reservedSystemCPUs", "evictionHard"].some(kubelet))
-    return NaN;
-  const child = (type: string): unknown =>
-    inputs.find((one) => one.type === type && one.opts.parent === node.urn)?.props;
+  if (resource === "pods") return Number(kubelet("maxPods") ?? defaultMaxPods) - system.pods;
+  if (reserveSettings.some(kubelet)) return NaN;
+
+  const childOfType = (childType: string): unknown =>
+    inputs.find(({ type, opts }) => type === childType && opts.parent === node.urn)?.props;
   const types: Readonly<Record<string, ServerType>> = serverTypes;
-  const server = types[String(valueAt(child(resourceType.server), "serverType"))];
-  const vm = (...path: string[]): unknown => valueAt(child(resourceType.homeVm), ...path);
-  // No resource has the size of an existing machine.
-  const stated = (key: string): unknown =>
-    valueAt(
-      [currentStack().statedNodes]
-        .flat()
-        .find((one) => valueAt(one, "name") === node.props["hostname"]),
-      key,
-    );
-  const cores = Number(server?.cores ?? vm("cpu", "cores") ?? stated("cores"));
-  if (resource === "cpu") return cores * Number(vm("cpu", "sockets") ?? 1) - system.cores;
+  const server = types[String(valueAt(childOfType(resourceType.server), "serverType"))];
+  const vm = childOfType(resourceType.homeVm);
+
+  const coresPerSocket = Number(
+    server?.cores ?? valueAt(vm, "cpu", "cores") ?? statedSize(node, "cores"),
+  );
+  if (resource === "cpu") {
+    const sockets = Number(valueAt(vm, "cpu", "sockets") ?? 1);
+    return coresPerSocket * sockets - system.cores;
+  }
   if (resource !== "memory") return NaN;
   const memoryMiB = server
     ? server.memoryGiB * 1_024
-    : Number(vm("memory", "dedicated") ?? stated("memoryMiB"));
+    : Number(valueAt(vm, "memory", "dedicated") ?? statedSize(node, "memoryMiB"));
   return Math.floor(afterKernel(memoryMiB) - system.memoryMiB) * binarySuffixes.Mi;
 }

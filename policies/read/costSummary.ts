@@ -58,45 +58,44 @@ function siteText(facts: CostFacts, site: Site): readonly string[] {
   return [`${amount(ofSite(bill, site))}  site ${site}${limit}${note}`, ...lines.map(lineText)];
 }
 
+function headroomText(facts: CostFacts): string {
+  const { bill, budget } = facts;
+  if (budget === undefined) return "no budget is enforced";
+  const atMost = isWholeCost(facts) ? "" : "at most ";
+  const left = budget.totalEuros - totalEuros(bill.lines);
+  return `headroom ${atMost}${shownEuros(left)} of ${shownEuros(budget.totalEuros)} EUR`;
+}
+
 /** First line: sum, remaining budget and age of the prices. */
 function headline(facts: CostFacts): string {
-  const { bill, budget, asOf, ageDays } = facts;
-  const isComplete = isWholeCost(facts);
-  const total = totalEuros(bill.lines);
-  const left =
-    budget === undefined
-      ? "no budget is enforced"
-      : `headroom ${isComplete ? "" : "at most "}${shownEuros(budget.totalEuros - total)} of ` +
-        `${shownEuros(budget.totalEuros)} EUR`;
-  const days = `${ageDays} ${ageDays === 1 ? "day" : "days"} old`;
-  return (
-    `${isComplete ? "" : "at least "}${shownEuros(total)} EUR a month, net; ${left}; ` +
-    `prices of ${asOf}, ${days}`
-  );
+  const { bill, asOf, ageDays } = facts;
+  const atLeast = isWholeCost(facts) ? "" : "at least ";
+  const total = `${atLeast}${shownEuros(totalEuros(bill.lines))} EUR a month, net`;
+  const age = `${ageDays} ${ageDays === 1 ? "day" : "days"} old`;
+  return `${total}; ${headroomText(facts)}; prices of ${asOf}, ${age}`;
 }
 
 /** The bill as text: items, sites, sum, and what the sum does not include. */
 export function costSummary(facts: CostFacts): string {
   const { bill, unknown, budget, ageDays, maximumAgeDays, eurosPerDollar } = facts;
   const storageLimit = budget === undefined ? "" : ` (budget ${shownEuros(budget.storageEuros)})`;
-  return [
-    headline(facts),
-    ...bill.unpriced.map(
-      (item) => `NO PRICE, not in the sum and not checked against the budget: ${item}`,
-    ),
-    ...facts.missingPrices.map(
-      (key) =>
-        `To count it, write in hybrid:policy of the stack file: serverEuros: {${key}: <EUR a month, net>}`,
-    ),
-    ...sites.flatMap((site) => siteText(facts, site)),
-    `${amount(ofStorage(bill))}  storage, included above${storageLimit}`,
-    ...(bill.lines.some(({ isConverted }) => isConverted)
-      ? [`* converted from dollars at ${eurosPerDollar.toFixed(4)} EUR`]
-      : []),
-    ...unknown.map((what) => `unknown before the update, not in the sum: ${what}`),
-    ...facts.neverPriced.map((what) => `not counted, also not in the update: ${what}`),
-    ...(ageDays > maximumAgeDays
-      ? [`stale: the prices are more than ${maximumAgeDays} days old`]
-      : []),
-  ].join("\n");
+  const lines = [headline(facts)];
+  for (const item of bill.unpriced) {
+    lines.push(`NO PRICE, not in the sum and not checked against the budget: ${item}`);
+  }
+  for (const key of facts.missingPrices) {
+    lines.push(
+      `To count it, write in hybrid:policy of the stack file: serverEuros: {${key}: <EUR a month, net>}`,
+    );
+  }
+  for (const site of sites) lines.push(...siteText(facts, site));
+  lines.push(`${amount(ofStorage(bill))}  storage, included above${storageLimit}`);
+  if (bill.lines.some(({ isConverted }) => isConverted)) {
+    lines.push(`* converted from dollars at ${eurosPerDollar.toFixed(4)} EUR`);
+  }
+  for (const item of unknown) lines.push(`unknown before the update, not in the sum: ${item}`);
+  for (const item of facts.neverPriced) lines.push(`not counted, also not in the update: ${item}`);
+  if (ageDays > maximumAgeDays)
+    lines.push(`stale: the prices are more than ${maximumAgeDays} days old`);
+  return lines.join("\n");
 }

@@ -8,7 +8,7 @@ export interface PortSpan {
   readonly to: number;
 }
 
-const lastPort = 65_535;
+const lastPort = 65535;
 
 /** Ports that every cluster opens to the internet: KubeSpan and authoritative DNS. */
 export const clusterPorts: readonly string[] = ["51820/udp", "53/udp", "53/tcp"];
@@ -53,8 +53,8 @@ export function isCovered(span: PortSpan, allowed: readonly PortSpan[]): boolean
 }
 
 /** Whether two ranges have a common port. */
-export function overlaps(one: PortSpan, other: PortSpan): boolean {
-  return one.protocol === other.protocol && one.from <= other.to && other.from <= one.to;
+export function overlaps(first: PortSpan, second: PortSpan): boolean {
+  return first.protocol === second.protocol && first.from <= second.to && second.from <= first.to;
 }
 
 /** A range in a message. */

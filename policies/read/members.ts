@@ -1,6 +1,5 @@
 import { unchecked } from "../engine/unknown";
-import { eligibleNodes, type ProgramNode } from "./placement";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { createsNodes, eligibleNodes, type ProgramNode } from "./placement";
 import type { Program } from "../engine/rule";
 import { eachProgramWorkload } from "./programWorkloads";
 import { asMembers } from "./servers";
@@ -23,7 +22,7 @@ export function eligibleBySite(
   nodes: readonly ProgramNode[],
   { inputs }: Program,
 ): { readonly vps: number; readonly home: number } {
-  if (!inputs.some(({ type }) => type === resourceType.talosNode)) {
+  if (!createsNodes(inputs)) {
     throw unchecked([`the nodes for ${subject} are not of this program and can't be known`]);
   }
   const eligible = eligibleNodes(podSpec, nodes);

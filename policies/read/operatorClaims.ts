@@ -18,14 +18,16 @@ const sizeOf = (template: unknown): unknown =>
 
 /** The short keys override the template. */
 function ofStorage(storage: unknown, templateKey: string, classKey: string): unknown {
+  if (!storage) return undefined;
   const template = valueAt(storage, templateKey);
   const size = (): unknown => valueAt(storage, "size") ?? sizeOf(template);
-  // mariadb-operator takes "" for no value.
-  const isUnset = (): boolean =>
-    classKey === "storageClassName" && valueAt(storage, classKey) === "";
-  return (
-    storage && specOf(template, size, () => (isUnset() ? undefined : valueAt(storage, classKey)))
-  );
+  const storageClass = (): unknown => {
+    const name = valueAt(storage, classKey);
+    // mariadb-operator takes "" for no value.
+    const isUnset = classKey === "storageClassName" && name === "";
+    return isUnset ? undefined : name;
+  };
+  return specOf(template, size, storageClass);
 }
 
 /** The volume for the configuration of Galera or MaxScale. */
@@ -82,7 +84,9 @@ function ofMonitoring(spec: unknown): readonly ClaimSpec[] {
 
 function ofMariaDb(spec: unknown): readonly ClaimSpec[] {
   const count = replicasIn(valueAt(spec, "replicas"));
-  const [storage = {}, galera] = [valueAt(spec, "storage"), valueAt(spec, "galera")];
+  const stated = valueAt(spec, "storage");
+  const storage = stated === undefined ? {} : stated;
+  const galera = valueAt(spec, "galera");
   const data = ofStorage(storage, "volumeClaimTemplate", "storageClassName");
   const isShort = valueAt(storage, "volumeClaimTemplate") === undefined;
   const newTo = "all" as const;
@@ -118,9 +122,11 @@ const readers: Readonly<Record<string, (spec: unknown) => readonly ClaimSpec[]>>
 };
 
 /** Undefined for any other kind. */
-export const operatorClaims = (one: KubernetesObject): readonly ClaimSpec[] | undefined =>
-  readers[`${one.kind}.${one.group}`]?.(valueAt(one.object, "spec")).filter(({ spec }) => spec);
+export const operatorClaims = (manifest: KubernetesObject): readonly ClaimSpec[] | undefined =>
+  readers[`${manifest.kind}.${manifest.group}`]?.(valueAt(manifest.object, "spec")).filter(
+    ({ spec }) => spec,
+  );
 
 /** The claim with the data of a database. */
-export const dataClaims = (one: KubernetesObject): readonly ClaimSpec[] =>
-  operatorClaims(one)?.filter(({ name }) => name === "storage") ?? [];
+export const dataClaims = (manifest: KubernetesObject): readonly ClaimSpec[] =>
+  operatorClaims(manifest)?.filter(({ name }) => name === "storage") ?? [];

@@ -34,33 +34,42 @@ function postgresAffinity(placed: unknown, matchLabels: object): unknown {
   };
 }
 
+/** CloudNativePG has its own keys below `spec.affinity`. Other paths stay as they are. */
+const inTermsOfPostgres = (path: string): string =>
+  path
+    .replace("affinity.affinity.pod", "affinity.additionalPod")
+    .replace("affinity.affinity", "affinity.nodeAffinity")
+    .replace(/affinity\.(?=scheduler|topology)/, "");
+
 /**
  * The placement of the pods that an operator of the platform creates. Their containers are the operator's.
  *
  * @param isOwn whether a feature has placed them, so that an owner's list of namespaces does not apply
  */
-export function operatorPods(one: KubernetesObject, isOwn: () => boolean): readonly Workload[] {
-  const { kind, group, object } = one;
+export function operatorPods(
+  manifest: KubernetesObject,
+  isOwn: () => boolean,
+): readonly Workload[] {
+  const { kind, group, object } = manifest;
   const path = placementPaths[`${kind}.${group}`];
-  if (path === undefined || one.isPatch) return [];
+  if (path === undefined || manifest.isPatch) return [];
   const [spec, found] = [valueAt(object, "spec"), valueAt(object, ...path.split("."))];
   const reads = Array.isArray(found) ? elementReaders(found) : [() => found];
-  const usualLabels: Record<string, string> =
-    kind === "Cluster" ? { "cnpg.io/cluster": one.name } : {};
+  const isPostgres = kind === "Cluster";
+  const usualLabels: Record<string, string> = isPostgres
+    ? { "cnpg.io/cluster": manifest.name }
+    : {};
+  // CloudNativePG has these fields beside its `affinity`, and not in it.
   const field = (read: () => unknown, key: string) => () =>
-    valueAt(kind === "Cluster" ? spec : read(), key);
+    valueAt(isPostgres ? spec : read(), key);
   return reads.map((read) => ({
     kind,
-    name: one.name,
-    subject: `${one.subject} ${textOrEmpty(valueAt(read(), "name"))}`.trim(),
-    namespace: () => one.namespace,
+    name: manifest.name,
+    subject: `${manifest.subject} ${textOrEmpty(valueAt(read(), "name"))}`.trim(),
+    namespace: () => manifest.namespace,
     ...(isOwn() && { placement: "any" as const }),
     isPlaceable: true,
-    keyOf: (key) =>
-      `${path}.${key}`
-        .replace("affinity.affinity.pod", "affinity.additionalPod")
-        .replace("affinity.affinity", "affinity.nodeAffinity")
-        .replace(/affinity\.(?=scheduler|topology)/, ""),
+    keyOf: (key) => inTermsOfPostgres(`${path}.${key}`),
     usualLabels,
     podSpec: lazyRecord({
       nodeSelector: () => valueAt(read(), "nodeSelector"),
@@ -69,11 +78,11 @@ export function operatorPods(one: KubernetesObject, isOwn: () => boolean): reado
       schedulerName: field(read, "schedulerName"),
       topologySpreadConstraints: field(read, "topologySpreadConstraints"),
       affinity: () =>
-        kind === "Cluster" ? postgresAffinity(read(), usualLabels) : valueAt(read(), "affinity"),
+        isPostgres ? postgresAffinity(read(), usualLabels) : valueAt(read(), "affinity"),
     }),
     podMetadata: undefined,
     spec,
     replicas: () => replicasIn(valueAt(spec, "instances") ?? valueAt(read(), "replicas")),
-    claims: () => dataClaims(one),
+    claims: () => dataClaims(manifest),
   }));
 }

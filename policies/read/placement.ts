@@ -30,6 +30,10 @@ const standardLabels = (name: string, site: string): Record<string, string> => (
   "beta.kubernetes.io/arch": "amd64",
 });
 
+/** False for a program that deploys to a cluster of another program. */
+export const createsNodes = (inputs: readonly ResourceValidationArgs[]): boolean =>
+  inputs.some(({ type }) => type === resourceType.talosNode);
+
 /** Nodes for a program that creates none: one of each site, and one with a GPU. */
 const anyNodes: readonly ProgramNode[] = [
   { name: "any VPS", site: "vps", labels: standardLabels("any VPS", "vps") },
@@ -41,11 +45,14 @@ const anyNodes: readonly ProgramNode[] = [
   },
 ];
 
+/** One label of the kubelet's flag `node-labels`, such as `a=b` in `a=b,c=d`. */
+const labelInFlag = /([^,=]+)=([^,]*)/g;
+
 function labelsInPatches(documents: readonly MachineDocument[]): Record<string, string> {
   const labels = documents.map((document) => valueAt(document, "machine", "nodeLabels"));
   const flag = textOrEmpty(settingAt(documents, "machine", "kubelet", "extraArgs", "node-labels"));
   const entries = [
-    ...[...flag.matchAll(/([^,=]+)=([^,]*)/g)].map(([, key = "", value]) => [key, value] as const),
+    ...[...flag.matchAll(labelInFlag)].map(([, key = "", value]) => [key, value] as const),
     ...labels.filter(isRecord).flatMap((record) => Object.entries(record)),
   ];
   return Object.fromEntries(entries.map(([key, value]) => [key, String(value)]));
@@ -59,14 +66,12 @@ function taintsInPatches(documents: readonly MachineDocument[], role: unknown): 
     value: textOrEmpty(valueAt(taint, "value")),
     effect: String(valueAt(taint, "effect")),
   }));
-  const isClosed =
+  const taints = own.filter(({ effect }) => effect !== "PreferNoSchedule");
+  const rejectsWorkloads =
     role === "controlplane" &&
     settingAt(documents, "cluster", "allowSchedulingOnControlPlanes") !== true;
-  const closed = { key: controlPlaneLabel, value: "", effect: "NoSchedule" };
-  return [
-    ...own.filter(({ effect }) => effect !== "PreferNoSchedule"),
-    ...(isClosed ? [closed] : []),
-  ];
+  if (rejectsWorkloads) taints.push({ key: controlPlaneLabel, value: "", effect: "NoSchedule" });
+  return taints;
 }
 
 /**

@@ -14,63 +14,189 @@ interface Constraint {
   /** The load that closes a node: at most 0 if the node is too small, and NaN if its size is unknown. */
   readonly limit: (node: ProgramNode) => number;
   /** The load of one pod. */
-  readonly load: (other: Workload) => number;
+  readonly load: (neighbour: Workload) => number;
   /** With it, a pod loads all nodes that share this label with its own. */
   readonly topologyKey?: string;
 }
 
-function requests({ podSpec }: Workload): readonly Constraint[] {
-  const names = [podSpec, ...containersOf(podSpec)].flatMap((one) =>
-    ["requests", "limits"].flatMap((kind) => Object.keys(valueAt(one, "resources", kind) ?? {})),
+const byteResource = /^(memory|ephemeral-storage|hugepages-.*)$/;
+/** A request that fills a node exactly still fits. */
+const roundingMargin = 1e-4;
+const anyAddress = "0.0.0.0";
+
+/** The resources of which a pod or its containers state an amount. Each pod also takes one of `pods`. */
+function requestedResources(podSpec: unknown): readonly string[] {
+  const names = [podSpec, ...containersOf(podSpec)].flatMap((owner) =>
+    ["requests", "limits"].flatMap((kind) => Object.keys(valueAt(owner, "resources", kind) ?? {})),
   );
-  return [...new Set([...names, "pods"])].flatMap((resource): Constraint[] => {
-    const own = podRequest(podSpec, resource);
-    const isBytes = /^(memory|ephemeral-storage|hugepages-.*)$/.test(resource);
-    const amount = isBytes ? `${Math.ceil(own / binarySuffixes.Mi)}Mi` : Number(own.toFixed(3));
-    const name =
-      resource === "pods" ? "the kubelet's maxPods" : `its request of ${amount} ${resource}`;
-    const limit = (node: ProgramNode): number => (node.allocatable?.(resource) ?? NaN) - own + 1e-4;
-    return own === 0 ? [] : [{ name, limit, load: (other) => podRequest(other.podSpec, resource) }];
+  return [...new Set([...names, "pods"])];
+}
+
+function shownRequest(resource: string, amount: number): string {
+  if (resource === "pods") return "the kubelet's maxPods";
+  const isBytes = byteResource.test(resource);
+  const shown = isBytes ? `${Math.ceil(amount / binarySuffixes.Mi)}Mi` : Number(amount.toFixed(3));
+  return `its request of ${shown} ${resource}`;
+}
+
+function requestConstraints({ podSpec }: Workload): readonly Constraint[] {
+  return requestedResources(podSpec).flatMap((resource): Constraint[] => {
+    const request = podRequest(podSpec, resource);
+    if (request === 0) return [];
+    return [
+      {
+        name: shownRequest(resource, request),
+        limit: (node) => (node.allocatable?.(resource) ?? NaN) - request + roundingMargin,
+        load: (neighbour) => podRequest(neighbour.podSpec, resource),
+      },
+    ];
   });
 }
 
-const hostPorts = ({ podSpec }: Workload): readonly { port: string; address: string }[] =>
-  containersOf(podSpec)
-    .flatMap((one) => listAt(one, "ports"))
-    .flatMap((one) => {
-      const number = Number(
-        valueAt(one, valueAt(podSpec, "hostNetwork") ? "containerPort" : "hostPort"),
-      );
-      const port = `${number}/${textOrEmpty(valueAt(one, "protocol")) || "TCP"}`;
-      return number ? [{ port, address: textOrEmpty(valueAt(one, "hostIP")) || "0.0.0.0" }] : [];
-    });
+interface HostPort {
+  /** Such as `53/UDP`. */
+  readonly port: string;
+  readonly address: string;
+}
 
-function conflicts(own: Workload, all: readonly PodGroup[]): readonly Constraint[] {
-  const ports = hostPorts(own);
-  const isTaken = ({ port, address }: (typeof ports)[number]): boolean =>
-    ports.some(
-      (one) =>
-        one.port === port &&
-        (one.address === address || [one.address, address].includes("0.0.0.0")),
-    );
-  const avoids = (one: Workload, other: Workload, key: string): boolean =>
-    antiAffinityTerms(one, key).some((term) => termSelects(term, one, other) !== false);
-  const keys = all
-    .flatMap(({ workload }) => antiAffinityTerms(workload))
+function hostPorts({ podSpec }: Workload): readonly HostPort[] {
+  const entries = containersOf(podSpec).flatMap((container) => listAt(container, "ports"));
+  return entries.flatMap((entry) => {
+    const key = valueAt(podSpec, "hostNetwork") ? "containerPort" : "hostPort";
+    const number = Number(valueAt(entry, key));
+    const protocol = textOrEmpty(valueAt(entry, "protocol")) || "TCP";
+    if (!number) return [];
+    const address = textOrEmpty(valueAt(entry, "hostIP")) || anyAddress;
+    return [{ port: `${number}/${protocol}`, address }];
+  });
+}
+
+function collide(first: HostPort, second: HostPort): boolean {
+  if (first.port !== second.port) return false;
+  return first.address === second.address || [first.address, second.address].includes(anyAddress);
+}
+
+function hostPortConstraint(workload: Workload): Constraint {
+  const ownPorts = hostPorts(workload);
+  const isOwn = (port: HostPort): boolean => ownPorts.some((ownPort) => collide(ownPort, port));
+  return {
+    name: `its host port ${ownPorts.map(({ port }) => port).join(", ")}`,
+    limit: () => 1,
+    load: (neighbour) => Number(ownPorts.length > 0 && hostPorts(neighbour).some(isOwn)),
+  };
+}
+
+const mayAvoid = (owner: Workload, target: Workload, topologyKey: string): boolean =>
+  antiAffinityTerms(owner, topologyKey).some((term) => termSelects(term, owner, target) !== false);
+
+/** One for each topology key. The scheduler also respects the terms of the pods that it has placed. */
+function antiAffinityConstraints(
+  workload: Workload,
+  groups: readonly PodGroup[],
+): readonly Constraint[] {
+  const keys = groups
+    .flatMap((group) => antiAffinityTerms(group.workload))
     .map((term) => String(valueAt(term, "topologyKey")));
-  return [
-    {
-      name: `its host port ${ports.map(({ port }) => port).join(", ")}`,
-      limit: () => 1,
-      load: (other) => Number(ports.length > 0 && hostPorts(other).some(isTaken)),
-    },
-    ...[...new Set(keys)].map((key): Constraint => ({
-      name: `a podAntiAffinity by ${key}`,
-      topologyKey: key,
-      limit: () => 1,
-      load: (other) => Number(avoids(own, other, key) || avoids(other, own, key)),
-    })),
-  ];
+  return [...new Set(keys)].map((key) => ({
+    name: `a podAntiAffinity by ${key}`,
+    topologyKey: key,
+    limit: () => 1,
+    load: (neighbour) =>
+      Number(mayAvoid(workload, neighbour, key) || mayAvoid(neighbour, workload, key)),
+  }));
+}
+
+/** The nodes of one domain share their load. Undefined for a node without the topology key. */
+const domainOf = (node: ProgramNode, { topologyKey }: Constraint): string | undefined =>
+  topologyKey === undefined ? node.name : node.labels[topologyKey];
+
+/** The pods of a group, as a load under one constraint. */
+interface Competitor {
+  readonly loadPerPod: number;
+  /** Without the pod that looks for a node. */
+  readonly podCount: number;
+  /** For each node that can take one of the pods, its domain. */
+  readonly domains: readonly string[];
+  readonly hasOnePerNode: boolean;
+  /** Its pod for one node is the one that looks for that node. */
+  readonly isOwnDaemonSet: boolean;
+}
+
+function competitorsOf(
+  constraint: Constraint,
+  own: Workload,
+  nodes: readonly ProgramNode[],
+  groups: readonly PodGroup[],
+): readonly Competitor[] {
+  const { limit, load } = constraint;
+  const sizes = new Map(nodes.map((node) => [node, limit(node) + load(own)]));
+  const loading = groups
+    .map((group) => ({ group, loadPerPod: load(group.workload) }))
+    .filter(({ loadPerPod }) => loadPerPod > 0);
+  return loading.map(({ group, loadPerPod }) => {
+    const isOwn = group.workload === own;
+    const isDaemonSet = group.workload.kind === "DaemonSet";
+    const isTooSmall = (node: ProgramNode): boolean => loadPerPod > (sizes.get(node) ?? NaN);
+    const possibleNodes = group.nodes.filter((node) => !isTooSmall(node));
+    return {
+      loadPerPod,
+      podCount: isOwn ? group.count - 1 : group.count,
+      domains: possibleNodes.flatMap((node) => domainOf(node, constraint) ?? []),
+      hasOnePerNode: isKeptApart(group.workload) || isDaemonSet,
+      isOwnDaemonSet: isOwn && isDaemonSet,
+    };
+  });
+}
+
+/** The highest load that a competitor can put on some nodes together. */
+function highestLoad(
+  competitor: Competitor,
+  nodes: readonly ProgramNode[],
+  constraint: Constraint,
+): number {
+  const { loadPerPod, podCount, domains, hasOnePerNode, isOwnDaemonSet } = competitor;
+  // For each place of a pod, how many of the nodes it loads.
+  const reaches = domains.map(
+    (domain) => nodes.filter((node) => domainOf(node, constraint) === domain).length,
+  );
+  const ifAllAtWorstPlace = podCount * Math.max(0, ...reaches);
+  if (!hasOnePerNode) return loadPerPod * ifAllAtWorstPlace;
+  const ifOneAtEachPlace = Math.max(0, sum(reaches) - Number(isOwnDaemonSet));
+  return loadPerPod * Math.min(ifAllAtWorstPlace, ifOneAtEachPlace);
+}
+
+/** What one constraint can do to the nodes of a pod. */
+interface Effect {
+  readonly name: string;
+  /** The nodes that it can close, each by itself. */
+  readonly closable: readonly ProgramNode[];
+  /** How many of them it can close at the same time. */
+  readonly closedAtOnce: number;
+}
+
+function effectOf(
+  constraint: Constraint,
+  competitors: readonly Competitor[],
+  nodes: readonly ProgramNode[],
+  unknownLimit: number,
+): Effect {
+  const limitOf = (node: ProgramNode): number => {
+    const limit = constraint.limit(node);
+    return Number.isNaN(limit) ? unknownLimit : limit;
+  };
+  const loadOn = (loaded: readonly ProgramNode[]): number =>
+    sum(competitors.map((competitor) => highestLoad(competitor, loaded, constraint)));
+  const closable = nodes.filter((node) => limitOf(node) <= loadOn([node]));
+
+  // The load closes the most nodes if it goes to the smallest ones first.
+  const limits = closable.map((node) => Math.max(0, limitOf(node))).toSorted((a, b) => a - b);
+  let loadLeft = loadOn(closable);
+  let closedAtOnce = 0;
+  for (const limit of limits) {
+    loadLeft -= limit;
+    if (loadLeft >= 0) closedAtOnce += 1;
+  }
+  return { name: constraint.name, closable, closedAtOnce };
 }
 
 /**
@@ -80,45 +206,22 @@ function conflicts(own: Workload, all: readonly PodGroup[]): readonly Constraint
  * @param unknownLimit counts for a node of unknown size
  */
 export function blockingConstraints(
-  own: PodGroup,
+  { workload }: PodGroup,
   nodes: readonly ProgramNode[],
-  all: readonly PodGroup[],
+  groups: readonly PodGroup[],
   unknownLimit: number,
 ): readonly string[] {
-  const found = [...requests(own.workload), ...conflicts(own.workload, all)].map((constraint) => {
-    const { name, limit, load, topologyKey: key } = constraint;
-    const limitOf = (node: ProgramNode): number =>
-      Number.isNaN(limit(node)) ? unknownLimit : limit(node);
-    const domainOf = (node: ProgramNode) => (key === undefined ? node.name : node.labels[key]);
-    const sizes = new Map(nodes.map((node) => [node, limit(node) + load(own.workload)]));
-    const tooLarge = (each: number, node: ProgramNode): boolean => each > (sizes.get(node) ?? NaN);
-    const loads = all
-      .map((group) => ({ ...group, each: load(group.workload) }))
-      .filter(({ each }) => each > 0)
-      .map((one) => ({
-        ...one,
-        isApart: isKeptApart(one.workload),
-        domains: one.nodes
-          .filter((at) => !tooLarge(one.each, at))
-          .flatMap((at) => domainOf(at) ?? []),
-      }));
-    const mostOn = (some: readonly ProgramNode[]): number =>
-      sum(
-        loads.map(({ workload, count, each, isApart, domains }) => {
-          const reach = domains.map((at) => some.filter((one) => domainOf(one) === at).length);
-          const [isOwn, isDaemon] = [workload === own.workload, workload.kind === "DaemonSet"];
-          const most = (count - Number(isOwn)) * Math.max(0, ...reach);
-          const oneEach = Math.max(0, sum(reach) - Number(isOwn && isDaemon));
-          return each * (isDaemon || isApart ? Math.min(most, oneEach) : most);
-        }),
-      );
-    const closable = nodes.filter((node) => limitOf(node) <= mostOn([node]));
-    let left = mostOn(closable);
-    const limits = closable.map((node) => Math.max(0, limitOf(node))).toSorted((a, b) => a - b);
-    return { name, closable, atOnce: limits.filter((one) => (left -= one) >= 0).length };
+  const constraints = [
+    ...requestConstraints(workload),
+    hostPortConstraint(workload),
+    ...antiAffinityConstraints(workload, groups),
+  ];
+  const effects = constraints.map((constraint) => {
+    const competitors = competitorsOf(constraint, workload, nodes, groups);
+    return effectOf(constraint, competitors, nodes, unknownLimit);
   });
-  const canCloseAll =
-    sum(found.map(({ atOnce }) => atOnce)) >= nodes.length &&
-    nodes.every((node) => found.some(({ closable }) => closable.includes(node)));
-  return canCloseAll ? found.filter(({ atOnce }) => atOnce > 0).map(({ name }) => name) : [];
+  const closesEnough = sum(effects.map(({ closedAtOnce }) => closedAtOnce)) >= nodes.length;
+  const reachesAll = nodes.every((node) => effects.some(({ closable }) => closable.includes(node)));
+  if (!closesEnough || !reachesAll) return [];
+  return effects.filter(({ closedAtOnce }) => closedAtOnce > 0).map(({ name }) => name);
 }

@@ -15,60 +15,88 @@ const addedLabel =
 /** No value of a chart changes it. */
 const releaseLabel = "app.kubernetes.io/instance";
 
-const allOf = (matches: readonly Match[]): Match =>
-  matches.includes(false) ? false : matches.includes(undefined) ? undefined : true;
+const namespaceNameLabel = "kubernetes.io/metadata.name";
 
-const requirementsOf = (selector: unknown): readonly unknown[] => [
-  ...Object.entries((valueAt(selector, "matchLabels") ?? {}) as Labels).map(([key, value]) => ({
+function allOf(matches: readonly Match[]): Match {
+  if (matches.includes(false)) return false;
+  if (matches.includes(undefined)) return undefined;
+  return true;
+}
+
+/** The labels and the expressions of a selector, all as expressions. */
+function requirementsOf(selector: unknown): readonly unknown[] {
+  const labels = (valueAt(selector, "matchLabels") ?? {}) as Labels;
+  const byLabels = Object.entries(labels).map(([key, value]) => ({
     key,
     operator: "In",
     values: [value],
-  })),
-  ...listAt(selector, "matchExpressions"),
-];
+  }));
+  return [...byLabels, ...listAt(selector, "matchExpressions")];
+}
 
 const labelsOf = ({ usualLabels, podMetadata }: Workload): Labels =>
   usualLabels ?? ((valueAt(podMetadata, "labels") ?? {}) as Labels);
 
-function podsMeet(pods: Workload, requirement: unknown): Match {
-  const [labels, key] = [labelsOf(pods), String(valueAt(requirement, "key"))];
-  if (key === releaseLabel && key in labels) return meets(labels, requirement);
-  if (pods.usualLabels) return (key in labels && meets(labels, requirement)) || undefined;
-  return addedLabel.test(key) ? undefined : meets(labels, requirement);
+/** The usual labels of a chart or an operator prove a match. Only the label of the release rules one out. */
+function usualLabelsMeet(labels: Labels, key: string, requirement: unknown): Match {
+  if (!(key in labels)) return undefined;
+  if (meets(labels, requirement)) return true;
+  return key === releaseLabel ? false : undefined;
 }
 
-function coversNamespace(term: unknown, own: Workload, other: Workload): Match {
+function podsMeet(pods: Workload, requirement: unknown): Match {
+  const labels = labelsOf(pods);
+  const key = String(valueAt(requirement, "key"));
+  if (pods.usualLabels) return usualLabelsMeet(labels, key, requirement);
+  if (addedLabel.test(key)) return undefined;
+  return meets(labels, requirement);
+}
+
+const namespaceOf = (pods: Workload): string => pods.namespace() || "default";
+
+/** Of the labels of a namespace, only its name is known. */
+function namespaceMeets(name: string, requirement: unknown): Match {
+  if (valueAt(requirement, "key") !== namespaceNameLabel) return undefined;
+  return meets({ [namespaceNameLabel]: name }, requirement);
+}
+
+function coversNamespace(term: unknown, owner: Workload, target: Workload): Match {
   const names = toStrings(valueAt(term, "namespaces"));
   const selector = valueAt(term, "namespaceSelector");
-  const isOwnOnly = names.length === 0 && selector === undefined;
-  if (isOwnOnly && own === other) return true;
-  const name = other.namespace() || "default";
-  if (isOwnOnly) return name === (own.namespace() || "default");
-  if (names.includes(name) || selector === undefined) return names.includes(name);
-  const key = "kubernetes.io/metadata.name";
-  return allOf(
-    requirementsOf(selector).map((one) =>
-      valueAt(one, "key") === key ? meets({ [key]: name }, one) : undefined,
-    ),
-  );
+  const isForOwnNamespace = names.length === 0 && selector === undefined;
+  if (isForOwnNamespace) return owner === target || namespaceOf(target) === namespaceOf(owner);
+
+  const name = namespaceOf(target);
+  if (names.includes(name)) return true;
+  if (selector === undefined) return false;
+  return allOf(requirementsOf(selector).map((requirement) => namespaceMeets(name, requirement)));
 }
 
-/** Whether a pod affinity term of `own` selects the pods of `other`. */
-export function termSelects(term: unknown, own: Workload, other: Workload): Match {
+/** A key of `matchLabelKeys` or `mismatchLabelKeys` compares a label of the target with the owner's. */
+function meetsOwnersLabel(
+  key: string,
+  operator: "In" | "NotIn",
+  owner: Workload,
+  target: Workload,
+): Match {
+  const isOwnRevision = owner === target && operator === "In" && key.endsWith("-hash");
+  if (isOwnRevision) return true;
+  const value = labelsOf(owner)[key];
+  // The scheduler ignores a key that the owner does not have.
+  if (value === undefined) return podsMeet(owner, { key, operator: "DoesNotExist" });
+  return podsMeet(target, { key, operator, values: [value] });
+}
+
+/** Whether a pod affinity term of `owner` selects the pods of `target`. */
+export function termSelects(term: unknown, owner: Workload, target: Workload): Match {
   const selector = valueAt(term, "labelSelector");
   if (selector === undefined) return false;
-  const byOwnLabels = (field: string, operator: string): readonly Match[] =>
-    toStrings(valueAt(term, field)).map((key) => {
-      if (own === other && operator === "In" && key.endsWith("-hash")) return true;
-      const value = labelsOf(own)[key];
-      if (value === undefined) return podsMeet(own, { key, operator: "DoesNotExist" });
-      return podsMeet(other, { key, operator, values: [value] });
-    });
+  const keysAt = (field: string): readonly string[] => toStrings(valueAt(term, field));
   return allOf([
-    ...requirementsOf(selector).map((one) => podsMeet(other, one)),
-    ...byOwnLabels("matchLabelKeys", "In"),
-    ...byOwnLabels("mismatchLabelKeys", "NotIn"),
-    known(() => coversNamespace(term, own, other))?.value,
+    ...requirementsOf(selector).map((requirement) => podsMeet(target, requirement)),
+    ...keysAt("matchLabelKeys").map((key) => meetsOwnersLabel(key, "In", owner, target)),
+    ...keysAt("mismatchLabelKeys").map((key) => meetsOwnersLabel(key, "NotIn", owner, target)),
+    known(() => coversNamespace(term, owner, target))?.value,
   ]);
 }
 
@@ -79,6 +107,9 @@ export const antiAffinityTerms = ({ podSpec }: Workload, key?: string): readonly
   );
 
 /** Whether pods of a workload are certain never to share a node. */
-export const isKeptApart = (pods: Workload): boolean =>
-  antiAffinityTerms(pods, hostLabel).some((term) => termSelects(term, pods, pods) === true) &&
-  !valueAt(pods.podSpec, "nodeName");
+export function isKeptApart(pods: Workload): boolean {
+  const terms = antiAffinityTerms(pods, hostLabel);
+  const avoidsOwnPods = terms.some((term) => termSelects(term, pods, pods) === true);
+  // `nodeName` bypasses the scheduler.
+  return avoidsOwnPods && !valueAt(pods.podSpec, "nodeName");
+}

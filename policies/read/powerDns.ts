@@ -22,13 +22,13 @@ function parse(text: string): ReadonlyMap<string, string> {
 /** PowerDNS settings in ConfigMaps. No rule reads those in Secrets. */
 export function powerDnsSettings(resource: ResourceValidationArgs): readonly PowerDnsSettings[] {
   const found: PowerDnsSettings[] = [];
-  eachObject(resource, (one) => {
-    if (one.kind !== "ConfigMap") return;
-    const data = valueAt(one.object, "data");
+  eachObject(resource, (manifest) => {
+    if (manifest.kind !== "ConfigMap") return;
+    const data = valueAt(manifest.object, "data");
     if (!isRecord(data)) return;
     for (const key of Object.keys(data).filter((name) => /(?:^|[.-])pdns.*\.conf$/.test(name))) {
       const settings = parse(String(data[key]));
-      found.push({ subject: () => `${one.subject} ${key}`, settings });
+      found.push({ subject: () => `${manifest.subject} ${key}`, settings });
     }
   });
   return found;

@@ -1,9 +1,10 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
+import type { Chart } from "../../catalog";
 import { claimedGib } from "../../config/model/cost/quantity";
 import { machineProvisioner } from "../../config/model/storage/volumeClasses";
 import { eachObject, type KubernetesObject, objectsOf } from "./kubernetesObjects";
-import { releaseOf } from "./releases";
-import { known, collectUnknowns } from "../engine/unknown";
+import { type Release, releaseOf } from "./releases";
+import { checkEach, collectUnknowns, known } from "../engine/unknown";
 import { elementReaders, isRecord, lazyRecord, toText, valueAt } from "../../config/base/values";
 import { type ClaimSpec, eachWorkload, specOfClaim, type Workload } from "./workloads";
 
@@ -25,9 +26,9 @@ export function eachClaim(
   const { urn } = resource;
   collectUnknowns([
     () => {
-      eachObject(resource, (one) => {
-        if (one.kind !== "PersistentVolumeClaim" || one.isPatch) return;
-        const { name, subject, object } = one;
+      eachObject(resource, (manifest) => {
+        if (manifest.kind !== "PersistentVolumeClaim" || manifest.isPatch) return;
+        const { name, subject, object } = manifest;
         visit({
           name,
           ...specOfClaim(object),
@@ -68,10 +69,13 @@ export function mountedClaims(
   const made = resources.flatMap((resource) => objectsOf(resource, ["PersistentVolumeClaim"]));
   // An unknown namespace counts as the same one.
   const namespace = known(workload.namespace)?.value;
-  const isSame = (one: KubernetesObject): boolean =>
-    namespace === undefined || (known(() => one.namespace)?.value ?? namespace) === namespace;
+  const isInSameNamespace = (claim: KubernetesObject): boolean => {
+    if (namespace === undefined) return true;
+    const claimNamespace = known(() => claim.namespace)?.value;
+    return claimNamespace === undefined || claimNamespace === namespace;
+  };
   return names.map((name) => {
-    const claim = made.find((one) => one.name === name && isSame(one));
+    const claim = made.find((candidate) => candidate.name === name && isInSameNamespace(candidate));
     return { name, spec: claim && specOfClaim(claim.object).spec };
   });
 }
@@ -81,11 +85,9 @@ export function eachProgramClaim(
   resources: readonly ResourceValidationArgs[],
   visit: (claim: ProgramClaim) => void,
 ): void {
-  collectUnknowns(
-    resources.map((resource) => () => {
-      eachClaim(resource, visit);
-    }),
-  );
+  checkEach(resources, (resource) => {
+    eachClaim(resource, visit);
+  });
 }
 
 /** Calls `visit` for every claim of the program with each workload that mounts it. */
@@ -118,11 +120,13 @@ export function classOf(spec: unknown): string | undefined {
 }
 
 /** The class that a claim asks for: undefined for the default one, and "" if it takes an existing volume. */
-export const requestedClass = (spec: unknown): string | undefined =>
-  classOf(spec) ??
-  ((valueAt(spec, "storageClassName") ?? valueAt(spec, "volumeName")) === undefined
-    ? undefined
-    : "");
+export function requestedClass(spec: unknown): string | undefined {
+  const name = classOf(spec);
+  if (name !== undefined) return name;
+  const takesExistingVolume =
+    (valueAt(spec, "storageClassName") ?? valueAt(spec, "volumeName")) !== undefined;
+  return takesExistingVolume ? "" : undefined;
+}
 
 /** Size of a claim in GiB; undefined without one. */
 export function gibOf(spec: unknown): number | undefined {
@@ -141,7 +145,7 @@ export const provisionerPlaces: Readonly<Record<string, ClassPlace>> = {
 };
 
 /** A storage class of the program. */
-interface MadeClass {
+export interface MadeClass {
   readonly name: string;
   readonly subject: string;
   readonly provisioner: unknown;
@@ -157,54 +161,56 @@ const defaultClassKey = "storageclass.kubernetes.io/is-default-class";
 const madeClass = (readers: Readonly<Record<keyof MadeClass, () => unknown>>): MadeClass =>
   lazyRecord(readers) as unknown as MadeClass;
 
+const classOfObject = (manifest: KubernetesObject): MadeClass =>
+  madeClass({
+    name: () => manifest.name,
+    subject: () => manifest.subject,
+    provisioner: () => valueAt(manifest.object, "provisioner"),
+    reclaimPolicy: () => valueAt(manifest.object, "reclaimPolicy") ?? "Delete",
+    bindingMode: () => valueAt(manifest.object, "volumeBindingMode") ?? "Immediate",
+    isPatch: () => manifest.isPatch,
+    isDefault: () => {
+      const mark = valueAt(manifest.object, "metadata", "annotations", defaultClassKey);
+      return mark === undefined ? undefined : mark === "true";
+    },
+  });
+
+/** Where the values of a driver's chart have its classes, and their defaults. */
+type ClassTable = NonNullable<Chart["storageClasses"]>;
+
+function classOfChart(release: Release, table: ClassTable, values: unknown): MadeClass {
+  const nameOf = (): string => toText(valueAt(values, "name") ?? "local-path");
+  return madeClass({
+    name: nameOf,
+    subject: () => `${release.subject} class '${known(nameOf)?.value ?? "?"}'`,
+    provisioner: () => valueAt(values, "provisionerName") ?? table.provisioner,
+    reclaimPolicy: () => valueAt(values, "reclaimPolicy") ?? table.defaultReclaimPolicy,
+    bindingMode: () => valueAt(values, "volumeBindingMode") ?? "WaitForFirstConsumer",
+    isDefault: () =>
+      valueAt(values, "annotations", defaultClassKey) === "true" ||
+      valueAt(values, "defaultStorageClass") === true ||
+      valueAt(values, "defaultClass") === true,
+    isPatch: () => false,
+  });
+}
+
 /** Calls `visit` for every storage class of a StorageClass or a chart. */
 export function eachClass(
   resource: ResourceValidationArgs,
   visit: (made: MadeClass) => void,
 ): void {
-  eachObject(resource, (one) => {
-    if (one.kind !== "StorageClass") return;
-    const { object } = one;
-    visit(
-      madeClass({
-        name: () => one.name,
-        subject: () => one.subject,
-        provisioner: () => valueAt(object, "provisioner"),
-        reclaimPolicy: () => valueAt(object, "reclaimPolicy") ?? "Delete",
-        bindingMode: () => valueAt(object, "volumeBindingMode") ?? "Immediate",
-        isPatch: () => one.isPatch,
-        isDefault: () => {
-          const mark = valueAt(object, "metadata", "annotations", defaultClassKey);
-          return mark === undefined ? undefined : mark === "true";
-        },
-      }),
-    );
+  eachObject(resource, (manifest) => {
+    if (manifest.kind === "StorageClass") visit(classOfObject(manifest));
   });
   const release = releaseOf(resource);
   const table = release?.chart?.storageClasses;
   if (release === undefined || table === undefined) return;
-  const value = release.value(table.path);
-  const reads = Array.isArray(value) ? elementReaders(value) : isRecord(value) ? [() => value] : [];
-  collectUnknowns(
-    reads.map((read) => () => {
-      const made = read();
-      const nameOf = (): string => toText(valueAt(made, "name") ?? "local-path");
-      visit(
-        madeClass({
-          name: nameOf,
-          subject: () => `${release.subject} class '${known(nameOf)?.value ?? "?"}'`,
-          provisioner: () => valueAt(made, "provisionerName") ?? table.provisioner,
-          reclaimPolicy: () => valueAt(made, "reclaimPolicy") ?? table.defaultReclaimPolicy,
-          bindingMode: () => valueAt(made, "volumeBindingMode") ?? "WaitForFirstConsumer",
-          isDefault: () =>
-            valueAt(made, "annotations", defaultClassKey) === "true" ||
-            valueAt(made, "defaultStorageClass") === true ||
-            valueAt(made, "defaultClass") === true,
-          isPatch: () => false,
-        }),
-      );
-    }),
-  );
+  // A chart takes one class, or a list.
+  const values = release.value(table.path);
+  const reads = isRecord(values) ? [() => values] : elementReaders(values);
+  checkEach(reads, (read) => {
+    visit(classOfChart(release, table, read()));
+  });
 }
 
 /** The classes that a program can use without creating them. */

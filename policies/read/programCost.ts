@@ -14,7 +14,7 @@ export interface CostSettings extends OwnCosts {
   readonly storageClasses: readonly string[];
 }
 
-interface ProgramCost {
+export interface ProgramCost {
   readonly bill: Bill;
   readonly volumes: ProgramVolumes;
   /** Keys of `serverEuros` for the servers and load balancers without a price. */
@@ -47,7 +47,7 @@ export function programCost(
   volumes = programVolumes(inputs, currentStack().statedVolumes, storageClasses),
 ): ProgramCost {
   // The order of registration varies.
-  const inOrder = resources.toSorted((one, other) => one.name.localeCompare(other.name));
+  const inOrder = resources.toSorted((first, second) => first.name.localeCompare(second.name));
   const readings = [...inOrder.map(costItemsOf), ...volumeCosts(volumes)];
   const billables = readings.flatMap((reading) => reading.billables);
   return {

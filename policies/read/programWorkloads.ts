@@ -1,8 +1,8 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { type ProgramNode, programNodes } from "./placement";
 import type { Program } from "../engine/rule";
-import { collectUnknowns } from "../engine/unknown";
 import { eachWorkload, type Workload } from "./workloads";
+import { checkEach } from "../engine/unknown";
 
 /** Calls `visit` for every workload with the nodes of the program and the URN of its resource. */
 export function eachProgramWorkload(
@@ -15,11 +15,9 @@ export function eachProgramWorkload(
   ) => void,
 ): void {
   const nodes = programNodes(inputs);
-  collectUnknowns(
-    inputs.map((resource) => () => {
-      eachWorkload(resource, (workload) => {
-        visit(workload, nodes, resource.urn, resource);
-      });
-    }),
-  );
+  checkEach(inputs, (resource) => {
+    eachWorkload(resource, (workload) => {
+      visit(workload, nodes, resource.urn, resource);
+    });
+  });
 }

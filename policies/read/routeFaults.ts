@@ -14,12 +14,17 @@ import { listAt } from "./lists";
 type Verdict = readonly [now: boolean, possibly: boolean, expected: string];
 
 const mostEqual = (items: readonly unknown[]): number =>
-  Math.max(1, ...items.map(formatJson).map((one, _, all) => all.filter((a) => a === one).length));
+  Math.max(
+    1,
+    ...items
+      .map(formatJson)
+      .map((json, _, all) => all.filter((candidate) => candidate === json).length),
+  );
 
 /** Cilium drops a backend without a Service, and joins the backends of equal host names and matches. */
 function ofWeights(weights: readonly number[], copies: () => number): Verdict {
   const total = sum(weights);
-  const isRisky = weights.some((one) => one === 0 || one > highestWeight);
+  const isRisky = weights.some((weight) => weight === 0 || weight > highestWeight);
   const now =
     isRisky && (total === 0 ? weights.length * copies() > 1 : total * copies() >= 2 ** 32);
   return [now, isRisky, `weights from 1 to ${highestWeight}`];
@@ -30,7 +35,7 @@ function ofExpression(text: string): Verdict {
   const atom = /(\[(?:\\.|[^\]])+\]|\\.|[^()*+?^$])(?:\{(?:\d+,)?(\d+),?\})?/g;
   const atoms = [...text.replace(/^\^(\\\W|[\w/:-])*/, "").matchAll(atom)];
   const size = (wide: RegExp, cost: number): number =>
-    sum(atoms.map(([one, , count = 1]) => Number(count) * (wide.test(one) ? cost : 1)));
+    sum(atoms.map(([piece, , count = 1]) => Number(count) * (wide.test(piece) ? cost : 1)));
   const now = !/\||\(\?|\)\{|\\[pPx]/.test(text) && size(/^(\.|\[\^|\\w)/, 2) > 100;
   return [now, size(/^(\.|\[|\\\w)/, 4) > 50 || /\)\{|\\p/i.test(text), "a smaller expression"];
 }
@@ -71,7 +76,7 @@ export const routeFaults =
         if (typeof value === "string") judge(path, value, ofText(path, value, parent));
         if (typeof value !== "object") return;
         if (key === "backendRefs") {
-          const weights = listAt(value).map((one) => Number(valueAt(one, "weight") ?? 1));
+          const weights = listAt(value).map((backend) => Number(valueAt(backend, "weight") ?? 1));
           const copies = (): number =>
             mostEqual(listAt(spec, "hostnames")) * mostEqual(listAt(parent, "matches"));
           judge(`${path}[].weight`, weights, ofWeights(weights, copies));

@@ -40,10 +40,12 @@ export function withServerPlacement(
   resource: ResourceValidationArgs,
 ): Workload {
   const { kind, chart } = workload;
-  if (chart !== undefined || !serverKinds.has(kind) || isOfPlatform(resource)) return workload;
+  const mayBeOwnersServer = chart === undefined && serverKinds.has(kind) && !isOfPlatform(resource);
+  if (!mayBeOwnersServer) return workload;
   const placement = serverOf(workload)?.placement;
-  if (placement === undefined || (placement === "members" && kind !== "StatefulSet"))
-    return workload;
+  if (placement === undefined) return workload;
+  // Only a StatefulSet gives members their stable names.
+  if (placement === "members" && kind !== "StatefulSet") return workload;
   return { ...workload, placement, isKnownByImage: true };
 }
 

@@ -50,7 +50,7 @@ export function fileWithLiteral(value: string): string | undefined {
   const decoded = Buffer.from(value, "base64").toString("utf8");
   const isBase64 = Buffer.from(decoded, "utf8").toString("base64") === value;
   const found = sources.find(({ text }) =>
-    [value, ...(isBase64 ? [decoded] : [])].some((one) => containsLiteral(text, one)),
+    [value, ...(isBase64 ? [decoded] : [])].some((form) => containsLiteral(text, form)),
   );
   return found && path.relative(root, found.file);
 }

@@ -37,7 +37,9 @@ export const patchedPath = (
   ...paths: readonly string[]
 ): string | undefined =>
   paths.find((path) =>
-    machineDocuments(resource).documents.some((one) => isFilled(valueAt(one, ...path.split(".")))),
+    machineDocuments(resource).documents.some((document) =>
+      isFilled(valueAt(document, ...path.split("."))),
+    ),
   );
 
 export function unreadInResource(resource: ResourceValidationArgs): string | undefined {
@@ -61,7 +63,7 @@ export function unreadInResource(resource: ResourceValidationArgs): string | und
   if (props["postrender"]) return "a post-renderer changes its objects";
   const values = release.value("");
   const key = Object.keys(isRecord(values) ? values : {}).find(
-    (one) => /^extra(Objects|Deploy|Manifests)$/.test(one) && isFilled(valueAt(values, one)),
+    (key) => /^extra(Objects|Deploy|Manifests)$/.test(key) && isFilled(valueAt(values, key)),
   );
   if (key !== undefined) return `it has values.${key}`;
   const subchart = subcharts.find((name) => valueAt(values, name, "enabled") === true);

@@ -21,11 +21,11 @@ function workloadsBelow(
   const classKey = ["storageClass", "storageClassName"].find(
     (key) => at("persistence", key) !== undefined,
   );
-  const hasClaim =
-    (at("persistence", "enabled") ?? classKey !== undefined) === true &&
-    !at("persistence", "existingClaim") &&
-    // By convention, "-" selects no class.
-    at("persistence", "storageClass") !== "-";
+  const isPersistent = (at("persistence", "enabled") ?? classKey !== undefined) === true;
+  // By convention, "-" selects no class.
+  const usesExistingVolume =
+    Boolean(at("persistence", "existingClaim")) || at("persistence", "storageClass") === "-";
+  const hasClaim = isPersistent && !usesExistingVolume;
   const isPlaced = isRecord(at("nodeSelector")) || isRecord(at("affinity", "nodeAffinity"));
   const own: VisibleWorkload = {
     kind: unknownKind,

@@ -6,7 +6,7 @@ import { firstOf, isOn, type Release, releaseOf } from "./releases";
 import { isOfHybrid } from "./ancestry";
 import { dataClaims, replicasIn } from "./operatorClaims";
 import { operatorPods } from "./operatorPods";
-import { collectUnknowns, known } from "../engine/unknown";
+import { checkEach, collectUnknowns, known } from "../engine/unknown";
 import { elementReaders, isRecord, lazyRecord, valueAt } from "../../config/base/values";
 import { type VisibleWorkload, visibleWorkloads } from "./visibleWorkloads";
 import type { ClaimSpec, Workload } from "./workloadTypes";
@@ -118,68 +118,72 @@ const extraContainers = (release: Release, path: string | undefined): readonly u
     }),
   );
 
-function ofChart(release: Release, workload: VisibleWorkload): Workload[] {
-  const {
-    kind,
-    name,
-    placementPaths,
-    containers,
-    enabledBy = [],
-    disabledBy,
-    replicas,
-    claim,
-  } = workload;
-  if (!enabledBy.every((one) => isOn(release, one))) return [];
-  if (disabledBy !== undefined && release.value(disabledBy) === true) return [];
+function chartReplicas(release: Release, { replicas }: VisibleWorkload): number {
+  if (replicas === undefined) return 1;
+  if (replicas.enabledBy !== undefined && !isOn(release, replicas.enabledBy)) return 1;
+  const value = release.value(replicas.path);
+  return typeof value === "number" ? value : replicas.default;
+}
+
+function chartPodSpec(release: Release, workload: VisibleWorkload): unknown {
+  const { placementPaths, containers, hostNetwork } = workload;
   const placed = (key: string) => () => firstOf(release, placementPaths, key);
-  const { hostNetwork } = workload;
-  const count = (): number => {
-    if (replicas?.enabledBy !== undefined && !isOn(release, replicas.enabledBy)) return 1;
-    const value = replicas && release.value(replicas.path);
-    return typeof value === "number" ? value : (replicas?.default ?? 1);
-  };
-  const podSpec = lazyRecord({
+  const read = (container: ChartContainer): unknown => chartContainer(release, container);
+  return lazyRecord({
     nodeSelector: placed("nodeSelector"),
     affinity: placed("affinity"),
     schedulerName: placed("schedulerName"),
     tolerations: placed("tolerations"),
     topologySpreadConstraints: placed("topologySpreadConstraints"),
     containers: () => [
-      ...containers.filter(({ isInit }) => !isInit).map((one) => chartContainer(release, one)),
+      ...containers.filter(({ isInit }) => !isInit).map(read),
       ...extraContainers(release, workload.extraContainers),
     ],
-    initContainers: () =>
-      containers.filter(({ isInit }) => isInit).map((one) => chartContainer(release, one)),
+    initContainers: () => containers.filter(({ isInit }) => isInit).map(read),
     hostNetwork: () =>
       typeof hostNetwork === "string" ? release.value(hostNetwork) : hostNetwork === true,
     hostPID: () => workload.podSpec?.["hostPID"] === true,
   });
-  const claimed = (): readonly ClaimSpec[] => {
-    if (claim === undefined || (claim.enabled && !isOn(release, claim.enabled))) return [];
-    if (release.value(claim.storageClass.replace(/[^.]+$/, "existingClaim"))) return [];
-    const spec = lazyRecord({
-      storageClassName: () => {
-        // By convention, "" selects the default class, and "-" none.
-        const name = release.value(claim.storageClass);
-        return name === "" ? undefined : name === "-" ? "" : name;
-      },
-      accessModes: () => ["ReadWriteOnce"],
-      resources: () => ({
-        requests: { storage: release.value(claim.size) ?? claim.defaultSize },
-      }),
-    });
-    const newTo = known(() => release.value(claim.size))?.value === undefined ? "all" : undefined;
-    const classKey = `values.${claim.storageClass}`;
-    const pods = replicas ? count() : replicasIn(placed("replicas")());
-    return [{ name: "data", spec, count: pods, classKey, newTo }];
-  };
+}
+
+/** By convention, "" in the values of a chart selects the default class, and "-" none. */
+function storageClassNameOf(value: unknown): unknown {
+  if (value === "") return undefined;
+  if (value === "-") return "";
+  return value;
+}
+
+function chartClaims(release: Release, workload: VisibleWorkload): readonly ClaimSpec[] {
+  const { claim, replicas, placementPaths } = workload;
+  if (claim === undefined) return [];
+  if (claim.enabled && !isOn(release, claim.enabled)) return [];
+  const existingClaimPath = claim.storageClass.replace(/[^.]+$/, "existingClaim");
+  if (release.value(existingClaimPath)) return [];
+
+  const spec = lazyRecord({
+    storageClassName: () => storageClassNameOf(release.value(claim.storageClass)),
+    accessModes: () => ["ReadWriteOnce"],
+    resources: () => ({ requests: { storage: release.value(claim.size) ?? claim.defaultSize } }),
+  });
+  const statesSize = known(() => release.value(claim.size))?.value !== undefined;
+  const count = replicas
+    ? chartReplicas(release, workload)
+    : replicasIn(firstOf(release, placementPaths, "replicas"));
+  const classKey = `values.${claim.storageClass}`;
+  return [{ name: "data", spec, count, classKey, newTo: statesSize ? undefined : "all" }];
+}
+
+function ofChart(release: Release, workload: VisibleWorkload): Workload[] {
+  const { kind, name, placementPaths, enabledBy = [], disabledBy } = workload;
+  if (!enabledBy.every((toggle) => isOn(release, toggle))) return [];
+  if (disabledBy !== undefined && release.value(disabledBy) === true) return [];
   return [
     {
       kind,
       name,
       namespace: release.namespace,
       chart: release.chartName,
-      podSpec,
+      podSpec: chartPodSpec(release, workload),
       subject: `${release.subject} ${kind} '${name}'`,
       placement: workload.placement,
       isPlaceable: placementPaths.length > 0,
@@ -200,8 +204,8 @@ function ofChart(release: Release, workload: VisibleWorkload): Workload[] {
         strategy: () =>
           workload.strategy === undefined ? undefined : release.value(workload.strategy),
       }),
-      replicas: count,
-      claims: claimed,
+      replicas: () => chartReplicas(release, workload),
+      claims: () => chartClaims(release, workload),
     },
   ];
 }
@@ -333,25 +337,13 @@ function visitWorkloads(
 ): void {
   const release = releaseOf(resource);
   if (release !== undefined) {
-    collectUnknowns(
-      (release.chart?.workloads ?? visibleWorkloads(release)).map((workload) => () => {
-        collectUnknowns(
-          ofChart(release, workload).map((one) => () => {
-            visit(one);
-          }),
-        );
-      }),
-    );
+    checkEach<VisibleWorkload>(release.chart?.workloads ?? visibleWorkloads(release), (entry) => {
+      checkEach(ofChart(release, entry), visit);
+    });
     return;
   }
   eachObject(resource, (object) => {
-    collectUnknowns(
-      [...ofObject(object), ...operatorPods(object, () => isOfHybrid(resource))].map(
-        (workload) => () => {
-          visit(workload);
-        },
-      ),
-    );
+    checkEach([...ofObject(object), ...operatorPods(object, () => isOfHybrid(resource))], visit);
   });
 }
 
@@ -371,26 +363,20 @@ export function someContainer(
   isOfKind: (container: unknown) => boolean,
 ): boolean {
   const found: Container[] = [];
-  eachContainer(podSpec, (one) => {
-    if (isOfKind(one.container)) found.push(one);
+  eachContainer(podSpec, (entry) => {
+    if (isOfKind(entry.container)) found.push(entry);
   });
   return found.length > 0;
 }
 
 /** Calls `visit` for every container of a pod, init containers first. */
 export function eachContainer(podSpec: unknown, visit: (container: Container) => void): void {
-  const of = (key: string, isInit: boolean): readonly (() => void)[] =>
-    elementReaders(valueAt(podSpec, key)).map((read) => () => {
+  checkEach(["initContainers", "containers"], (key) => {
+    checkEach(elementReaders(valueAt(podSpec, key)), (read) => {
       const container = read();
       if (!isRecord(container)) return;
-      visit({ name: String(valueAt(container, "name")), isInit, container });
+      const name = String(valueAt(container, "name"));
+      visit({ name, isInit: key === "initContainers", container });
     });
-  collectUnknowns([
-    () => {
-      collectUnknowns(of("initContainers", true));
-    },
-    () => {
-      collectUnknowns(of("containers", false));
-    },
-  ]);
+  });
 }

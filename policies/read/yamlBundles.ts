@@ -50,8 +50,10 @@ export function bundledObjects(
   const { type, name, props } = resource;
   if (!bundleType.test(type) && !insideOf(resource)?.isRendered) return [];
   const { file, files, yaml, objs } = props as Readonly<Record<string, unknown>>;
-  const list = (value: unknown): readonly (() => unknown)[] =>
-    value === undefined ? [] : Array.isArray(value) ? elementReaders(value) : [() => value];
+  const list = (value: unknown): readonly (() => unknown)[] => {
+    if (value === undefined) return [];
+    return Array.isArray(value) ? elementReaders(value) : [() => value];
+  };
   const paths = [
     ...list(file).map((read) => toText(read())),
     ...list(files).flatMap((read) => filesOf(toText(read()), type)),

@@ -17,7 +17,7 @@ export function dependenciesOf(
       // A resource also waits for the dependencies of its component.
       ...(parent?.dependencies ?? []),
     ].map(urnOf);
-    for (const urn of sources.filter((one) => !found.has(one))) {
+    for (const urn of sources.filter((source) => !found.has(source))) {
       found.add(urn);
       const source = byUrn.get(urn);
       if (source !== undefined) left.push(source);

@@ -24,7 +24,7 @@ describe("the pack with features", () => {
     await answer((callback) => pack.client.configureStack(request, callback));
   }
   const violates = async (rule: string, subject: Subject): Promise<boolean> =>
-    (await analyze(pack.client, subject)).some((one) => one.rule === rule);
+    (await analyze(pack.client, subject)).some((diagnostic) => diagnostic.rule === rule);
   const of = (key: string, subject: Subject): Subject => ({
     ...subject,
     parent: { type: `hybrid:feature:${key}`, name: key },
@@ -40,7 +40,7 @@ describe("the pack with features", () => {
     const added = async (): Promise<readonly string[]> =>
       (await answer<AnalyzerInfo>((callback) => pack.client.getAnalyzerInfo(new Empty(), callback)))
         .getPoliciesList()
-        .map((one) => one.getName())
+        .map((policy) => policy.getName())
         .filter((name) => !rules.some((rule) => rule.name === name));
     const rule = "probe-names-are-allowed";
     await configureStack({});

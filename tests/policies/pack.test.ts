@@ -136,7 +136,7 @@ describe("the running pack", () => {
     async function messagesOf(subject: Subject): Promise<string> {
       const all = [stackResource, ...compliantCluster, subject];
       const found = [];
-      for (const one of all) found.push(...(await analyze(one)));
+      for (const subject of all) found.push(...(await analyze(subject)));
       return [...found, ...(await analyzeStack(all))].map(({ message }) => message).join("\n");
     }
 

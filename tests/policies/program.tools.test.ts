@@ -68,11 +68,13 @@ describe("the production program", () => {
     },
   ])("creates $what", ({ type, charts, first }) => {
     const resources = program.filter(
-      (one) => type.test(one.type) && first?.test(one.name) !== true,
+      (resource) => type.test(resource.type) && first?.test(resource.name) !== true,
     );
 
     expect(resources).not.toEqual([]);
-    const early = resources.filter((one) => !charts.every((names) => isAfter(one, ...names)));
+    const early = resources.filter(
+      (resource) => !charts.every((names) => isAfter(resource, ...names)),
+    );
     expect(early.map(({ name }) => name)).toEqual([]);
   });
 
@@ -122,7 +124,8 @@ async function wrongOffers(
       const agreed = { ...config, [rule.name]: { ...config[rule.name], ...offered } };
       const after = await verdictOf(rule, { program: changed, config: agreed });
       const [finding] = message.split(", expected ");
-      if (after.violations.some((one) => one.startsWith(`${finding},`))) wrong.push(message);
+      if (after.violations.some((violation) => violation.startsWith(`${finding},`)))
+        wrong.push(message);
     }
   }
   return wrong;

@@ -42,7 +42,7 @@ describe("the table of rules", () => {
     expect(lines).toEqual([
       ...`Before.\n\n${marker}\n\n| Rule | Level | Checks |\n| - | - | - |`.split("\n"),
       ...rules.map(
-        (one) => `| \`${one.name}\` | ${one.enforcementLevel ?? ""} | ${one.description} |`,
+        (rule) => `| \`${rule.name}\` | ${rule.enforcementLevel ?? ""} | ${rule.description} |`,
       ),
       "| `own-rule` | advisory | A \\| B. Only with `hybrid:own`. |",
       ..."\nAfter.\n\n| other |\n".split("\n"),

@@ -51,7 +51,7 @@ async function findings(
     ([key, value]) => [`hybrid:${key}`, JSON.stringify(value)] as const,
   );
   const settings = rulesConfiguration(Object.fromEntries(config))[name] as object | undefined;
-  const rule = rules.find((one) => one.name === name);
+  const rule = rules.find((candidate) => candidate.name === name);
   if (rule === undefined) throw new Error(`no rule ${name}`);
   const { violations } = await violationsOf(rule, [...nodesOf(shape), ...subjects], settings);
   return violations.map((message) => message.replace(/\. Fix: .*$/s, ""));

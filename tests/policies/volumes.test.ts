@@ -29,7 +29,7 @@ async function preview(
   const state =
     deployed === "unreadable"
       ? undefined
-      : [driver, ...deployed].map((one) => ({ ...one, urn: urnOf(one) }));
+      : [driver, ...deployed].map((subject) => ({ ...subject, urn: urnOf(subject) }));
   setCurrentStack({ statedVolumes, deployed: () => state as unknown as readonly StateResource[] });
   const texts = new Map<string, string>();
   for (const rule of rules.filter(({ name }) => /volumes|claims-per|cost/.test(name)))
@@ -42,8 +42,8 @@ describe("the reader of claims", () => {
   it.each([...kubernetesWays, ...documentedWays])(
     "counts $name",
     async ({ resources, sizes, isOpen = false, name }) => {
-      const stored = [driver, ...resources].map((one) =>
-        storedResource(urnOf(one), { type: one.type, inputs: one.inputs }),
+      const stored = [driver, ...resources].map((subject) =>
+        storedResource(urnOf(subject), { type: subject.type, inputs: subject.inputs }),
       );
       const atHetzner = programVolumes(stored, []).counted.filter(({ place }) => place === "vps");
       expect(atHetzner.flatMap(({ count, gib }) => Array<unknown>(count).fill(gib))).toEqual(sizes);
@@ -160,7 +160,7 @@ describe("five claims of 1,000 GiB", () => {
     await preview([store], [store]);
     await violationsOf(monthlyCostIsWithinBudget, [driver, store], config);
     const { violations } = await violationsOf(volumesAreCounted, [driver, store]);
-    expect(violations.map((one) => one.split(":")[0])).toEqual([
+    expect(violations.map((violation) => violation.split(":")[0])).toEqual([
       "monthly cost",
       "monthly cost of storage",
     ]);

@@ -34,13 +34,11 @@ const references: readonly Reference[] = [
 ];
 
 /** A patch has the name of its target. */
-const referencesOf = (type: string): readonly Reference[] =>
-  type.endsWith("Patch")
-    ? [
-        ...references,
-        { path: /^metadata\.name$/, type: RegExp(`:${type.split(":")[2]?.slice(0, -5)}$`) },
-      ]
-    : references;
+function referencesOf(type: string): readonly Reference[] {
+  if (!type.endsWith("Patch")) return references;
+  const targetKind = type.split(":")[2]?.replace(/Patch$/, "");
+  return [...references, { path: /^metadata\.name$/, type: RegExp(`:${targetKind}$`) }];
+}
 
 export interface Assumption {
   /** Such as `spec.template.spec.volumes.0.persistentVolumeClaim.claimName`. */
@@ -73,7 +71,8 @@ export function assumptionsOf(resource: PolicyResource): readonly Assumption[] {
   return Object.entries(resource.propertyDependencies).flatMap(([input, dependencies]) =>
     referencesOf(resource.type).flatMap((reference) => {
       const targets = [...new Set(dependencies)].filter(({ type }) => reference.type.test(type));
-      if (targets.length === 0 || (targets.length > 1 && !reference.isUnordered)) return [];
+      const isAmbiguous = targets.length > 1 && !reference.isUnordered;
+      if (targets.length === 0 || isAmbiguous) return [];
       const paths = unknownPaths(rawInputsOf(resource.urn)[input], input).filter((path) =>
         reference.path.test(path),
       );

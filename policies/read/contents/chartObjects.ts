@@ -7,7 +7,7 @@ import { renderChart } from "../../../config/base/render/renderChart";
 import type { RenderOptions } from "../../../config/base/render/renderer";
 import { textOrEmpty, valueAt } from "../../../config/base/values";
 import type { ChartRequest } from "./chartRequest";
-import { certainParts, replaceHidden, standIn } from "./hiddenValues";
+import { certainParts, type ReplacedValues, replaceHidden, standIn } from "./hiddenValues";
 import { judgedObjects, type Rendering } from "./rendering";
 
 /** What the charts of one program share. */
@@ -48,23 +48,52 @@ function listOf(paths: readonly string[]): string {
   return paths.slice(0, mostPaths).join(", ") + (rest > 0 ? ` and ${rest} more` : "");
 }
 
+function isInstalled(object: Manifest, { installedHooks }: ChartRequest): boolean {
+  const hook = textOrEmpty(valueAt(object, "metadata", "annotations", "helm.sh/hook"));
+  return hook === "" || installedHooks.test(hook);
+}
+
+/** The objects that two renderings have, with unknown values where they differ. */
+function certainObjects(
+  objects: readonly Manifest[],
+  second: readonly Manifest[],
+): readonly unknown[] {
+  // Two objects of one rendering can have the same kind and name.
+  if (second === objects) return objects.map((object) => certainParts(object, object));
+  const counterparts = new Map(second.map((object) => [identityOf(object), object]));
+  return objects.flatMap((object) => {
+    const counterpart = counterparts.get(identityOf(object));
+    return counterpart === undefined ? [] : [certainParts(object, counterpart)];
+  });
+}
+
+/** What Helm did not get; undefined if it got everything. */
+function doubtOf(
+  { secretPaths, unknownPaths }: ReplacedValues,
+  readsSecrets: boolean,
+): string | undefined {
+  const missing: string[] = [];
+  if (secretPaths.length > 0) missing.push(`the secret ${listOf(secretPaths)}`);
+  if (unknownPaths.length > 0) missing.push(`the unknown ${listOf(unknownPaths)}`);
+  if (readsSecrets) missing.push("the Secrets that it reads with lookup");
+  if (missing.length === 0) return undefined;
+  return `its chart is rendered without ${missing.join(", and without ")}`;
+}
+
 /** @throws RenderError or MissingProgramError */
 export async function chartObjects(
   request: ChartRequest,
   context: ChartContext,
 ): Promise<Rendering> {
-  const { values, secretPaths, unknownPaths } = replaceHidden(request.values, standIn);
+  const replaced = replaceHidden(request.values, standIn);
+  const { values, unknownPaths } = replaced;
   const chart = await download(request.source, context);
   const valueFiles = writeValueFiles(request.valueTexts, context.scratch);
   // A stand-in need not fit the schema. `hybrid up` checks the values.
   const release = { ...context, ...request, valueFiles, values, skipsSchema: true };
   const renderWith = async (own: unknown): Promise<readonly Manifest[]> => {
     const text = await renderChart(chart, { ...release, values: own }, context);
-    const all = judgedObjects(text, request.namespace);
-    return all.filter((object) => {
-      const hook = textOrEmpty(valueAt(object, "metadata", "annotations", "helm.sh/hook"));
-      return hook === "" || request.installedHooks.test(hook);
-    });
+    return judgedObjects(text, request.namespace).filter((object) => isInstalled(object, request));
   };
   const objects = await renderWith(values);
   const readsSecrets = await looksUpPasswords(chart, context.scratch, (copy) =>
@@ -76,16 +105,5 @@ export async function chartObjects(
     unknownPaths.length === 0
       ? objects
       : await renderWith(replaceHidden(request.values, "").values).catch(() => objects);
-  const others = new Map(ifEmpty.map((object) => [identityOf(object), object]));
-  const certain = objects.flatMap((object) => {
-    const other = ifEmpty === objects ? object : others.get(identityOf(object));
-    return other === undefined ? [] : [certainParts(object, other)];
-  });
-  const missing = [
-    ...(secretPaths.length > 0 ? [`the secret ${listOf(secretPaths)}`] : []),
-    ...(unknownPaths.length > 0 ? [`the unknown ${listOf(unknownPaths)}`] : []),
-    ...(readsSecrets ? ["the Secrets that it reads with lookup"] : []),
-  ];
-  const doubt = `its chart is rendered without ${missing.join(", and without ")}`;
-  return { objects: certain, doubt: missing.length > 0 ? doubt : undefined };
+  return { objects: certainObjects(objects, ifEmpty), doubt: doubtOf(replaced, readsSecrets) };
 }

@@ -24,51 +24,74 @@ const loginKeys = ["username", "password", "certFile", "keyFile", "caFile"];
 
 const isHidden = (value: unknown): boolean => value === unknownValue || isSecret(value);
 
+/** @param location the repository, or the URL of the chart */
+function needsCredentials(options: unknown, location: string): boolean {
+  if (loginKeys.some((key) => valueAt(options, key))) return true;
+  const url = URL.parse(location);
+  return url !== null && url.username + url.password !== "";
+}
+
+/** Helm's range for the newest version, also if that is a prerelease. */
+const anyPrerelease = ">0.0.0-0";
+
+function versionRange(version: string, inputs: RawInputs, options: unknown): string {
+  if (version !== "") return version;
+  const takesPrereleases = inputs["devel"] === true || valueAt(options, "devel") === true;
+  return takesPrereleases ? anyPrerelease : "";
+}
+
 function sourceOf(inputs: RawInputs): ChartSource {
+  // The three resource types have these under different keys.
   const options = inputs["repositoryOpts"] ?? inputs["fetchOpts"];
-  const parts = {
-    chart: inputs["path"] ?? inputs["chart"],
-    repository: valueAt(options, "repo") ?? inputs["repo"],
-    version: inputs["version"] ?? valueAt(options, "version"),
-  };
-  const [chart = "", repository = "", version = ""] = Object.values(parts).map(textOrEmpty);
-  const hasLogin = loginKeys.some((key) => valueAt(options, key));
-  const url = URL.parse(repository || chart);
-  if (hasLogin || url?.username || url?.password)
+  const chartInput = inputs["path"] ?? inputs["chart"];
+  const repositoryInput = valueAt(options, "repo") ?? inputs["repo"];
+  const versionInput = inputs["version"] ?? valueAt(options, "version");
+
+  const chart = textOrEmpty(chartInput);
+  const repository = textOrEmpty(repositoryInput);
+  if (needsCredentials(options, repository || chart)) {
     throw new RenderError("its repository needs credentials");
-  if ([options, ...Object.values(parts)].some(isHidden))
+  }
+  if ([options, chartInput, repositoryInput, versionInput].some(isHidden)) {
     throw new RenderError("its source is secret or unknown");
-  const isPrerelease = inputs["devel"] === true || valueAt(options, "devel") === true;
+  }
   return {
     chart: chart.trim(),
     // The provider ignores the repository of such a chart.
     repository: chart.startsWith("oci://") ? "" : repository,
-    version: version.trim() || (isPrerelease ? ">0.0.0-0" : ""),
+    version: versionRange(textOrEmpty(versionInput).trim(), inputs, options),
     plainHttp: inputs["plainHttp"] === true,
   };
 }
 
+const hooks = {
+  none: /^$/,
+  ofDeployment: /install|upgrade/,
+  allButTests: /^(?!.*test)/,
+  all: /./,
+};
+
 function installedHooks(type: string, inputs: RawInputs): RegExp {
-  const none = /^$/;
-  if (type === resourceType.release) return inputs["disableWebhooks"] ? none : /install|upgrade/;
-  if (type === resourceType.chart) return none;
+  if (type === resourceType.release)
+    return inputs["disableWebhooks"] ? hooks.none : hooks.ofDeployment;
+  if (type === resourceType.chart) return hooks.none;
   // A `helm.v3.Chart` creates its hooks as ordinary objects.
-  return inputs["includeTestHookResources"] ? /./ : /^(?!.*test)/;
+  return inputs["includeTestHookResources"] ? hooks.all : hooks.allButTests;
 }
+
+const nameOrStandIn = (input: unknown): string => (isHidden(input) ? standIn : textOrEmpty(input));
 
 /** @throws RenderError for a chart that the pack must not render, or cannot render as the provider does */
 export function chartRequestOf(type: string, pulumiName: string, inputs: RawInputs): ChartRequest {
-  if (inputs["postrender"] || inputs["postRenderer"])
-    throw new RenderError("a post-renderer changes its objects");
-  const nameAt = (key: string): string =>
-    isHidden(inputs[key]) ? standIn : textOrEmpty(inputs[key]);
+  const hasPostRenderer = ["postrender", "postRenderer"].some((key) => inputs[key]);
+  if (hasPostRenderer) throw new RenderError("a post-renderer changes its objects");
   const files = inputs["valueYamlFiles"] ?? [];
   if (!Array.isArray(files)) throw new RenderError("valueYamlFiles is secret or unknown");
   return {
     source: sourceOf(inputs),
     // A generated name differs in each preview.
-    name: withoutGeneratedSuffix(nameAt("name"), pulumiName) || pulumiName,
-    namespace: nameAt("namespace") || "default",
+    name: withoutGeneratedSuffix(nameOrStandIn(inputs["name"]), pulumiName) || pulumiName,
+    namespace: nameOrStandIn(inputs["namespace"]) || "default",
     valueTexts: files.map((file: unknown, index) =>
       textOfAsset(isRecord(file) ? file : {}, `valueYamlFiles.${index}`),
     ),

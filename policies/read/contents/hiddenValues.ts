@@ -33,24 +33,36 @@ export interface ReplacedValues {
   readonly unknownPaths: readonly string[];
 }
 
+const isUnknown = (value: unknown): boolean =>
+  (isSecret(value) ? value["value"] : value) === unknownValue;
+
+/** @throws RenderError for a secret that is no text, or that the rules judge */
+function standInForSecret(secret: unknown, at: string): string {
+  const canBeReplaced = typeof secret === "string" && !judgedKey.test(at);
+  if (!canBeReplaced) throw new RenderError(`${at} is a secret, which Helm does not get`);
+  // A chart can test whether a value is set.
+  return secret === "" ? "" : standIn;
+}
+
 /**
  * @param forUnknown takes the place of each unknown value
  * @throws RenderError if a stand-in cannot replace a value
  */
 export function replaceHidden(values: unknown, forUnknown: string): ReplacedValues {
-  const [secretPaths, unknownPaths]: [string[], string[]] = [[], []];
+  const secretPaths: string[] = [];
+  const unknownPaths: string[] = [];
   const replace = (value: unknown, at: string): unknown => {
-    if (value === unknownValue || (isSecret(value) && value["value"] === unknownValue)) {
+    if (isUnknown(value)) {
       if (at === "values") throw new RenderError("its values are unknown");
       unknownPaths.push(at);
       return forUnknown;
     }
     if (isAsset(value)) return textOfAsset(value, at);
-    if (!isSecret(value)) return mapChildren(value, (child, key) => replace(child, `${at}.${key}`));
-    if (typeof value["value"] !== "string" || judgedKey.test(at))
-      throw new RenderError(`${at} is a secret, which Helm does not get`);
-    secretPaths.push(at);
-    return value["value"] && standIn;
+    if (isSecret(value)) {
+      secretPaths.push(at);
+      return standInForSecret(value["value"], at);
+    }
+    return mapChildren(value, (child, key) => replace(child, `${at}.${key}`));
   };
   return { values: replace(values ?? {}, "values"), secretPaths, unknownPaths };
 }
@@ -58,16 +70,28 @@ export function replaceHidden(values: unknown, forUnknown: string): ReplacedValu
 const hasStandIn = (value: unknown): boolean =>
   typeof value === "string" && value.toLowerCase().includes(standIn);
 
-/** The rendered value, unknown where it has a stand-in, or differs from that of a second rendering. */
-export function certainParts(value: unknown, other: unknown): unknown {
-  if (Array.isArray(value)) {
-    const isAlike = Array.isArray(other) && other.length === value.length;
-    return isAlike ? value.map((item, index) => certainParts(item, other[index])) : unknownValue;
-  }
-  if (!isRecord(value)) return hasStandIn(value) || !isSame(value, other) ? unknownValue : value;
-  if (!isRecord(other) || Object.keys(value).some(hasStandIn)) return unknownValue;
-  const keys = new Set([...Object.keys(value), ...Object.keys(other)]);
-  return Object.fromEntries([...keys].map((key) => [key, certainParts(value[key], other[key])]));
+function certainList(list: readonly unknown[], second: unknown): unknown {
+  const hasSameLength = Array.isArray(second) && second.length === list.length;
+  if (!hasSameLength) return unknownValue;
+  return list.map((item, index) => certainParts(item, second[index]));
 }
 
-const isSame = (value: unknown, other: unknown): boolean => (value ?? null) === (other ?? null);
+function certainMap(map: Readonly<Record<string, unknown>>, second: unknown): unknown {
+  if (!isRecord(second)) return unknownValue;
+  if (Object.keys(map).some(hasStandIn)) return unknownValue;
+  const keys = new Set([...Object.keys(map), ...Object.keys(second)]);
+  return Object.fromEntries([...keys].map((key) => [key, certainParts(map[key], second[key])]));
+}
+
+function certainScalar(value: unknown, second: unknown): unknown {
+  // Null and a missing key mean the same.
+  const isSame = (value ?? null) === (second ?? null);
+  return isSame && !hasStandIn(value) ? value : unknownValue;
+}
+
+/** The rendered value, unknown where it has a stand-in, or differs from that of a second rendering. */
+export function certainParts(value: unknown, second: unknown): unknown {
+  if (Array.isArray(value)) return certainList(value, second);
+  if (isRecord(value)) return certainMap(value, second);
+  return certainScalar(value, second);
+}

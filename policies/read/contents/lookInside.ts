@@ -1,4 +1,5 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
+import { fixOf, problemOf } from "../../../config/base/fixableError";
 import { messageOf } from "../../../config/base/messageOf";
 import { MissingProgramError } from "../../../config/base/processes";
 import { unknownValue } from "../../../config/base/pulumi/engineValues";
@@ -64,6 +65,11 @@ function render(source: Source, context: ChartContext): Promise<Rendering> | Ren
   return chartObjects(chartRequestOf(resource.type, resource.name, inputs), context);
 }
 
+function reasonOf(error: unknown): string {
+  const command = fixOf(error);
+  return command === undefined ? problemOf(error) : `${problemOf(error)}; run \`${command}\``;
+}
+
 /** The resource with its objects in place of its arguments, or with the reason why they are unknown. */
 export async function lookInside(
   source: Source,
@@ -76,15 +82,14 @@ export async function lookInside(
   const withInside = (inside: Omit<Inside, "subject">, props = inputs): ResourceValidationArgs =>
     withInputs({ ...resource, inside: { ...inside, subject } }, props);
   const byValues = withInside({ isRendered: false });
-  if (isDescribed(byValues) && !hasTransformations(inputs) && !inputs["postRenderer"])
-    return byValues;
+  const isChangedAfterHelm = hasTransformations(inputs) || Boolean(inputs["postRenderer"]);
+  if (isDescribed(byValues) && !isChangedAfterHelm) return byValues;
   try {
     const { objects, doubt } = await render(source, context);
     return withInside({ isRendered: true, doubt }, { objs: objects });
   } catch (error) {
     if (error instanceof MissingProgramError) reportFact({ missingProgram: error.program });
     // No chart and no file may end the preview.
-    const reason = messageOf(error).replace(/\. Fix: (.*)/, "; run `$1`");
-    return withInside({ isRendered: false, doubt: `it is not rendered (${reason})` });
+    return withInside({ isRendered: false, doubt: `it is not rendered (${reasonOf(error)})` });
   }
 }

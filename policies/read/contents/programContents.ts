@@ -54,6 +54,13 @@ const lookInsideAll = (sources: readonly Source[], inputs: Inputs): Promise<Inpu
 const shownAssumption = ({ path, target, name }: Assumption): string =>
   `${path} is the name of ${target.type.split(":").at(-1)} '${name}'`;
 
+/** The rules take no class without a name for any claim. */
+function withClassName(storageClass: ResourceValidationArgs, name: string): ResourceValidationArgs {
+  const inputs = rawInputsOf(storageClass.urn);
+  const metadata = { ...(inputs["metadata"] as object), name };
+  return withInputs(storageClass, { ...inputs, metadata });
+}
+
 async function readContents(
   registered: Inputs,
   resources: readonly PolicyResource[],
@@ -82,18 +89,13 @@ async function readContents(
     const own = (assumed.get(source?.urn ?? urn) ?? []).map(shownAssumption);
     for (const what of own) assumedValues.note(`${shownResource(resource)}: ${what}`);
     if (own.length > 0) assumptions.set(urn, own);
+    const className = namedClasses.get(urn);
     if (source) sources.push({ resource, inputs: { ...inputsAt(source.urn), ...source.without } });
     else if (own.length > 0) replaced.set(urn, withInputs(resource, inputsAt(urn)));
-    else if (namedClasses.has(urn)) {
-      // The rules take no class without a name for any claim.
-      const inputs = rawInputsOf(urn);
-      const metadata = { ...(inputs["metadata"] as object), name: namedClasses.get(urn) };
-      replaced.set(urn, withInputs(resource, { ...inputs, metadata }));
-    }
+    else if (className !== undefined) replaced.set(urn, withClassName(resource, className));
   }
-  if (sources.length > 0)
-    for (const resource of await lookInsideAll(sources, registered))
-      replaced.set(resource.urn, resource);
+  const opened = sources.length > 0 ? await lookInsideAll(sources, registered) : [];
+  for (const resource of opened) replaced.set(resource.urn, resource);
   if (replaced.size === 0) return { inputs: registered, assumptions };
   return {
     inputs: registered.map((resource) => replaced.get(resource.urn) ?? resource),

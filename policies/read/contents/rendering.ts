@@ -16,17 +16,24 @@ const ofCluster = /^(StorageClass|PersistentVolume|Namespace|Node|RuntimeClass|M
 /** Gives an object the namespace that the provider gives it. */
 export function inNamespace(object: Manifest, namespace: string): Manifest {
   const { kind, metadata, items } = object;
-  if (Array.isArray(items))
+  if (Array.isArray(items)) {
     return { ...object, items: items.filter(isRecord).map((item) => inNamespace(item, namespace)) };
-  if (ofCluster.test(textOrEmpty(kind)) || !isRecord(metadata) || metadata["namespace"])
-    return object;
+  }
+  if (ofCluster.test(textOrEmpty(kind))) return object;
+  const lacksNamespace = isRecord(metadata) && !metadata["namespace"];
+  if (!lacksNamespace) return object;
   return { ...object, metadata: { ...metadata, namespace } };
 }
+
+const documentSeparator = /^---[ \t]*\r?$/m;
+
+/** A separator with a comment behind it leaves several documents in one text, and any of them may count. */
+const mayBeJudged = (text: string): boolean => /^---/m.test(text) || !unread.test(text);
 
 /** The objects in the output of Helm or Kustomize that can decide on placement or volumes. */
 export const judgedObjects = (text: string, namespace: string): readonly Manifest[] =>
   text
-    .split(/^---[ \t]*\r?$/m)
-    .filter((document) => /^---/m.test(document) || !unread.test(document))
+    .split(documentSeparator)
+    .filter(mayBeJudged)
     .flatMap(manifestsIn)
     .map((object) => inNamespace(object, namespace));

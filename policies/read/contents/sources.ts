@@ -17,25 +17,30 @@ type Inputs = readonly ResourceValidationArgs[];
 /** Bitnami has its own charts of Grafana, Harbor and others, with the same names and other values. */
 const ofBitnami = /charts\.bitnami\.com|\bbitnami(charts)?\//;
 
-/** Whether the entry of a chart tells all that Helm would. A folder can have any chart under the name of an entry. */
-export function isDescribed(chart: ResourceValidationArgs): boolean {
-  const { props } = chart;
-  const isWhole = (): boolean => {
-    const repository = valueAt(props["repositoryOpts"] ?? props["fetchOpts"], "repo");
-    const source = {
-      chart: textOrEmpty(props["path"] ?? props["chart"]),
-      repository: textOrEmpty(repository ?? props["repo"]),
-    };
-    return (
-      releaseOf(chart)?.chart !== undefined &&
-      !ofBitnami.test(`${source.repository}/${source.chart}`) &&
-      requestersOf(chart).all.every(({ doubts }) => doubts.every(({ isPending }) => isPending)) &&
-      unreadInResource(chart) === undefined &&
-      localChart(source, projectDirectory()) === undefined
-    );
+function sourceOf({ props }: ResourceValidationArgs): { chart: string; repository: string } {
+  const repository = valueAt(props["repositoryOpts"] ?? props["fetchOpts"], "repo");
+  return {
+    chart: textOrEmpty(props["path"] ?? props["chart"]),
+    repository: textOrEmpty(repository ?? props["repo"]),
   };
-  return known(isWhole)?.value === true;
 }
+
+/** Whether the claims in the values are counted, at the latest in the update. */
+const hasCountedClaims = (chart: ResourceValidationArgs): boolean =>
+  requestersOf(chart).all.every(({ doubts }) => doubts.every(({ isPending }) => isPending));
+
+function matchesItsEntry(chart: ResourceValidationArgs): boolean {
+  const source = sourceOf(chart);
+  if (releaseOf(chart)?.chart === undefined) return false;
+  if (ofBitnami.test(`${source.repository}/${source.chart}`)) return false;
+  if (!hasCountedClaims(chart) || unreadInResource(chart) !== undefined) return false;
+  // A folder can have any chart under the name of an entry.
+  return localChart(source, projectDirectory()) === undefined;
+}
+
+/** Whether the entry of a chart tells all that Helm would. */
+export const isDescribed = (chart: ResourceValidationArgs): boolean =>
+  known(() => matchesItsEntry(chart))?.value === true;
 
 const isDescribedOnce = oncePerResource(isDescribed);
 

@@ -14,7 +14,7 @@ export interface MachineContext {
   readonly needsTunnel: boolean;
 }
 
-const apiPort = 50_000;
+const apiPort = 50000;
 const regionLabel = "topology.kubernetes.io/region";
 /** `local-path` accepts a partition that is so much smaller than `localPathGiB`. */
 const spareBytes = 2 ** 30;

@@ -1,10 +1,10 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { instanceTypeKey, instanceTypes } from "../../../config/model/nodes/labels";
 import { attachmentLimit, attachmentsLabel } from "../../../config/model/storage/volumeAttachments";
-import { eligibleNodes, programNodes, toleratedNodes } from "../placement";
+import { createsNodes, eligibleNodes, programNodes, toleratedNodes } from "../placement";
 import { eachMount, requestedClass } from "../programClaims";
 import { storageClassesOf } from "./classes";
+import { sum } from "../../../config/base/sum";
 
 /** Volumes that the nodes of a site can attach. A node with a taint counts with the volumes that need it. */
 export function attachable(
@@ -15,10 +15,7 @@ export function attachable(
   const open = toleratedNodes({}, nodes);
   // The volumes of an existing machine are directories.
   if (open.some(({ labels }) => labels[instanceTypeKey] === instanceTypes.nobody)) return Infinity;
-  let count = open.reduce(
-    (sum, { labels }) => sum + attachmentLimit(site, labels[attachmentsLabel]),
-    0,
-  );
+  let count = sum(open.map(({ labels }) => attachmentLimit(site, labels[attachmentsLabel])));
   if (open.length === nodes.length) return count;
   const classes = storageClassesOf(inputs);
   eachMount(inputs, ({ podSpec }, _claim, spec) => {
@@ -29,11 +26,15 @@ export function attachable(
   return count;
 }
 
+/** The fix for more volumes than the nodes of a site can attach. */
+export const moreAttachments = (attachments: number): string =>
+  `request fewer volumes, or add a worker to the site: its nodes attach ${attachments}.`;
+
 /** The first fix for too much at Hetzner, if a node at home runs workloads. */
 export function moveHome(inputs: readonly ResourceValidationArgs[]): string {
-  const hasNodes = inputs.some(({ type }) => type === resourceType.talosNode);
-  const isOpen = toleratedNodes({}, programNodes(inputs)).some(({ site }) => site === "home");
-  return hasNodes && isOpen
-    ? "move a workload home, with `site: home` of an application or the storage class of that site; or "
-    : "";
+  const takesWorkloads = toleratedNodes({}, programNodes(inputs)).some(
+    ({ site }) => site === "home",
+  );
+  if (!createsNodes(inputs) || !takesWorkloads) return "";
+  return "move a workload home, with `site: home` of an application or the storage class of that site; or ";
 }

@@ -2,7 +2,7 @@ import type { ResourceValidationArgs } from "@pulumi/policy";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { textOrEmpty, valueAt } from "../../../config/base/values";
 import { oncePerResource } from "../../engine/oncePerResource";
-import { collectUnknowns, known, unchecked } from "../../engine/unknown";
+import { checkEach, collectUnknowns, known, unchecked } from "../../engine/unknown";
 import { isOfHybrid } from "../ancestry";
 import { eachObject } from "../kubernetesObjects";
 import { type ClassPlace, eachClass, provisionerPlaces, standardPlaces } from "../programClaims";
@@ -17,13 +17,18 @@ interface Declared {
   readonly isDefault?: boolean | undefined;
 }
 
+/** Undefined for a patch without a provisioner. */
+function placeOf(provisioner: unknown): Place | undefined {
+  if (!provisioner) return undefined;
+  return provisionerPlaces[textOrEmpty(provisioner)] ?? "elsewhere";
+}
+
 /** The storage classes that a resource creates or changes. */
 export const declaredClasses = oncePerResource(
   (resource: ResourceValidationArgs): readonly Declared[] => {
     const all: Declared[] = [];
     eachClass(resource, ({ name, provisioner, isDefault }) => {
-      const place = provisionerPlaces[textOrEmpty(provisioner)];
-      all.push({ name, isDefault, place: place ?? (provisioner ? "elsewhere" : undefined) });
+      all.push({ name, isDefault, place: placeOf(provisioner) });
     });
     eachObject(resource, ({ kind, object }) => {
       if (kind === "StorageClass" && valueAt(object, "metadata", "name") === undefined)
@@ -50,31 +55,47 @@ export interface StorageClasses {
   readonly requireAll: () => void;
 }
 
+/** Undefined if one of them is unknown. */
+const knownClasses = (resource: ResourceValidationArgs): readonly Declared[] | undefined =>
+  known(() => declaredClasses(resource))?.value;
+
+/** Of several default classes, Kubernetes takes the newest. */
+function defaultClassOf(oldestFirst: readonly Declared[]): string | undefined {
+  const defaults = new Set<string>();
+  for (const { name, isDefault } of oldestFirst) {
+    if (isDefault === true) defaults.add(name);
+    if (isDefault === false) defaults.delete(name);
+  }
+  return [...defaults].at(-1);
+}
+
 /** @param ofHetzner the classes of Hetzner besides those of the program; by default `hcloud-volumes` */
 export function storageClassesOf(
   resources: readonly ResourceValidationArgs[],
   ofHetzner?: readonly string[],
 ): StorageClasses {
+  const sources = resources.filter((resource) => knownClasses(resource)?.length !== 0);
+  // The owner's classes are created after ours.
+  const declared = sources
+    .toSorted((first, second) => Number(isOfHybrid(second)) - Number(isOfHybrid(first)))
+    .flatMap((resource) => knownClasses(resource) ?? []);
+
   const places = new Map<string, Place>(standardPlaces);
   if (ofHetzner) places.set("hcloud-volumes", "elsewhere");
-  const sources = resources.filter((one) => known(() => declaredClasses(one))?.value.length !== 0);
-  // Of several default classes, Kubernetes takes the newest. The owner's come after ours.
-  const declared = sources
-    .toSorted((one, other) => Number(isOfHybrid(other)) - Number(isOfHybrid(one)))
-    .flatMap((one) => known(() => declaredClasses(one))?.value ?? []);
-  const defaults = new Set<string>();
-  for (const { name, place, isDefault } of declared) {
+  for (const { name, place } of declared)
     places.set(name, place ?? places.get(name) ?? "elsewhere");
-    if (isDefault !== undefined) defaults[isDefault ? "add" : "delete"](name);
-  }
   for (const name of ofHetzner ?? []) places.set(name, "vps");
-  const canCost =
-    declared.some(({ place }) => place === "vps") ||
-    !resources.some(({ type }) => type === resourceType.hybridCluster);
-  const requireAll = (): void => {
-    collectUnknowns(sources.map((one) => () => void declaredClasses(one)));
+
+  const hasHetznerDriver = declared.some(({ place }) => place === "vps");
+  const createsCluster = resources.some(({ type }) => type === resourceType.hybridCluster);
+  return {
+    places,
+    defaultClass: defaultClassOf(declared),
+    canCost: hasHetznerDriver || !createsCluster,
+    requireAll: () => {
+      checkEach(sources, declaredClasses);
+    },
   };
-  return { places, defaultClass: [...defaults].at(-1), canCost, requireAll };
 }
 
 /** Runs a check with the classes that have a place. A standard name keeps its place with any provisioner. */
@@ -85,5 +106,10 @@ export function withClassPlaces(
   const { places, defaultClass, requireAll } = storageClassesOf(resources);
   const placed = new Map(standardPlaces);
   for (const [name, place] of places) if (place !== "elsewhere") placed.set(name, place);
-  collectUnknowns([requireAll, check.bind(undefined, placed, defaultClass)]);
+  collectUnknowns([
+    requireAll,
+    () => {
+      check(placed, defaultClass);
+    },
+  ]);
 }

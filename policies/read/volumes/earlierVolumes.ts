@@ -21,7 +21,7 @@ function deployedResources(): readonly ResourceValidationArgs[] {
       fix: "run `pulumi stack export`, and correct the error that it prints.",
     });
   }
-  return (resources ?? []).map((one) => storedResource(one.urn, one));
+  return (resources ?? []).map((resource) => storedResource(resource.urn, resource));
 }
 
 function deployedVolumes(): ProgramVolumes {
@@ -38,9 +38,9 @@ function isDeployed(now: Volumes): boolean {
   const before = deployedVolumes();
   const isSame = ({ subject, resource }: Pick<Volumes, "subject" | "resource">): boolean =>
     subject === now.subject || resource.urn === now.resource.urn;
-  const found = before.counted.filter((one) => isSame(one) && one.name === now.name);
+  const found = before.counted.filter((claim) => isSame(claim) && claim.name === now.name);
   // The state has its values encrypted.
-  if (found.length === 0) return before.doubts.some((one) => isSame(one) && one.isPending);
+  if (found.length === 0) return before.doubts.some((doubt) => isSame(doubt) && doubt.isPending);
   return found.some(({ count, gib = Infinity }) => count >= now.count && gib >= (now.gib ?? 0));
 }
 
@@ -57,15 +57,21 @@ export function earlierVolumes(
   limit: "sites" | "hetzner",
   exceeds: (some: readonly Volumes[]) => boolean,
 ): readonly string[] {
-  const without = (some: readonly Volumes[]) => all.filter((one) => !some.includes(one));
-  const isMissed = ({ newTo, place }: Volumes): boolean =>
+  const exceedsWithout = (omitted: readonly Volumes[]): boolean =>
+    exceeds(all.filter((claim) => !omitted.includes(claim)));
+  const wasUncounted = ({ newTo, place }: Volumes): boolean =>
     place === all[0]?.place && (newTo === "all" || newTo === limit);
-  const missed = all.filter(isMissed);
-  if (exceeds(without(missed))) return [];
-  const earlier = missed.filter((one) => isOfHybrid(one.resource) || isDeployed(one));
+
+  const uncounted = all.filter(wasUncounted);
+  if (exceedsWithout(uncounted)) return [];
+
+  const earlier = uncounted.filter((claim) => isOfHybrid(claim.resource) || isDeployed(claim));
+  const subjects = [...new Set(earlier.map(({ subject }) => subject))];
+  const addsNone = earlier.length === uncounted.length;
+  if (addsNone) return subjects;
+  if (exceedsWithout(earlier)) return [];
+
   // From the state, because not all resources have registered yet.
-  const wasExceeded = (): boolean => exceeds(deployedVolumes().counted.filter(isMissed));
-  const isTolerated =
-    earlier.length === missed.length || (!exceeds(without(earlier)) && wasExceeded());
-  return isTolerated ? [...new Set(earlier.map(({ subject }) => subject))] : [];
+  const wasExceeded = exceeds(deployedVolumes().counted.filter(wasUncounted));
+  return wasExceeded ? subjects : [];
 }

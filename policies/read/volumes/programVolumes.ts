@@ -9,9 +9,10 @@ import { stableSubject } from "../../engine/generatedNames";
 import { shownResource } from "../../engine/namedResource";
 import { collectUnknowns, known } from "../../engine/unknown";
 import { insideOf, isBundle, registeredChildren } from "../contents/inside";
-import { type Place, storageClassesOf } from "./classes";
+import { type Place, type StorageClasses, storageClassesOf } from "./classes";
 import { withPatches } from "./patches";
 import { type Doubt, type Request, type Requester, requestersOf } from "./requests";
+import type { KubernetesObject } from "../kubernetesObjects";
 
 /* The one reader of claims, for the limits, the budget, the printed cost and the plan guard. */
 
@@ -68,8 +69,9 @@ function requestersAt(
 ): readonly Requester[] {
   const { type, urn, props } = resource;
   const inside = insideOf(resource);
-  if (inside)
+  if (inside) {
     return asOneIfStated(inside.subject, requestersInside(resource, inside.isRendered), stated);
+  }
   if (!isBundle(resource)) return requestersOf(resource).all;
   if (registeredChildren(urn, resources).length > 0) return [];
   const isRead = type === resourceType.chart || type.includes(":yaml");
@@ -78,17 +80,27 @@ function requestersAt(
   return [{ subject: shownResource(resource), requests: [], doubts }];
 }
 
-/** A PersistentVolume with a `claimRef` binds to that claim, which then gets none of the default class. */
-const isReserved = ({ object: claim }: Requester, all: readonly Requester[]): boolean =>
-  claim?.kind === "PersistentVolumeClaim" &&
-  all.some(({ object: volume }) => {
-    const at = (key: string): unknown => valueAt(volume?.object, "spec", "claimRef", key);
-    const isOwn = (): boolean =>
-      at("name") === claim.name && at("namespace") === (claim.namespace || "default");
-    return volume?.kind === "PersistentVolume" && known(isOwn)?.value;
-  });
+function refersTo(volume: KubernetesObject, claim: KubernetesObject): boolean {
+  const claimRef = valueAt(volume.object, "spec", "claimRef");
+  return (
+    valueAt(claimRef, "name") === claim.name &&
+    valueAt(claimRef, "namespace") === (claim.namespace || "default")
+  );
+}
 
-/** A StatefulSet takes the existing claims that have its names. */
+/** A PersistentVolume with a `claimRef` binds to that claim, which then gets none of the default class. */
+function isReserved({ object: claim }: Requester, all: readonly Requester[]): boolean {
+  if (claim?.kind !== "PersistentVolumeClaim") return false;
+  return all.some(
+    ({ object: volume }) =>
+      volume?.kind === "PersistentVolume" && known(() => refersTo(volume, claim))?.value,
+  );
+}
+
+/** The name of a claim of a StatefulSet: `<template>-<set>`, and the ordinal. */
+const claimOfSet = /^(.*)-(\d+)$/;
+
+/** A StatefulSet takes the existing claims that have its names. Returns their number. */
 function adoptedBy(
   { object: set }: Requester,
   { name, count }: Request,
@@ -97,11 +109,90 @@ function adoptedBy(
   if (set?.kind !== "StatefulSet") return 0;
   const isAdopted = ({ object: claim }: Requester): boolean => {
     if (claim?.kind !== "PersistentVolumeClaim" || claim.namespace !== set.namespace) return false;
-    const [, prefix, ordinal] = /^(.*)-(\d+)$/.exec(claim.name) ?? [];
-    const index = Number(ordinal) - Number(valueAt(set.object, "spec", "ordinals", "start") ?? 0);
+    const [, prefix, ordinal] = claimOfSet.exec(claim.name) ?? [];
+    const firstOrdinal = Number(valueAt(set.object, "spec", "ordinals", "start") ?? 0);
+    const index = Number(ordinal) - firstOrdinal;
     return prefix === `${name}-${set.name}` && index >= 0 && index < count;
   };
-  return all.filter((one) => known(() => isAdopted(one))?.value).length;
+  return all.filter((requester) => known(() => isAdopted(requester))?.value).length;
+}
+
+type ProgramRequester = Origin & Requester;
+type Reading = Omit<ProgramVolumes, "requireAll">;
+
+/** What decides on the volumes of a request, besides the request. */
+interface Surroundings {
+  readonly classes: StorageClasses;
+  readonly requesters: readonly ProgramRequester[];
+}
+
+const placeOfClass = (name: string | undefined, { places }: StorageClasses): Place | undefined =>
+  places.get(name ?? "-");
+
+/** The doubts that matter to a limit or to the cost. */
+function openDoubts(
+  { subject, resource }: Origin,
+  doubts: readonly Doubt[],
+  classes: StorageClasses,
+): Reading["doubts"] {
+  return doubts.flatMap((doubt) => {
+    const place = placeOfClass(doubt.storageClass, classes);
+    if (place === "elsewhere") return [];
+    const canCost = place === undefined ? classes.canCost : place === "vps";
+    return { ...doubt, subject, resource, canCost };
+  });
+}
+
+/** Gives each request its class, its place and its number of new volumes. */
+function resolve(requester: ProgramRequester, { classes, requesters }: Surroundings): Reading {
+  const { subject, resource } = requester;
+  const counted: Volumes[] = [];
+  const doubts = [...requester.doubts];
+  for (const request of requester.requests) {
+    const usesDefault = request.storageClass === undefined;
+    if (usesDefault && isReserved(requester, requesters)) continue;
+
+    const storageClass = request.storageClass ?? classes.defaultClass;
+    const place = placeOfClass(storageClass, classes);
+    if (place === undefined) {
+      const which = storageClass === undefined ? "the default" : "its";
+      doubts.push({ reason: `the program does not create ${which} storage class` });
+      continue;
+    }
+    if (request.gib === undefined) {
+      doubts.push({ reason: "the size of a claim is unknown", storageClass, isOfSize: true });
+    }
+    const count = request.count - adoptedBy(requester, request, requesters);
+    const newTo = usesDefault ? "all" : request.newTo;
+    if (count > 0)
+      counted.push({ ...request, subject, resource, storageClass, place, count, newTo });
+  }
+  return { counted, doubts: openDoubts(requester, doubts, classes) };
+}
+
+/** The requester with its entries of `hybrid:policy.volumes` in place of its requests, unless they state too little. */
+function asStated(
+  requester: ProgramRequester,
+  entries: readonly StatedVolumes[],
+  { defaultClass }: StorageClasses,
+): ProgramRequester {
+  const withClass = requester.requests.filter(({ storageClass }) => storageClass !== undefined);
+  const requestedGib = sum(withClass.map(({ gib = 0 }) => gib));
+  const statedGib = sum(entries.map(({ count, sizeGiB = 0 }) => count * sizeGiB));
+  if (statedGib < requestedGib) {
+    return { ...requester, doubts: [{ reason: "it requests more than is stated" }] };
+  }
+  const newTo = withClass.length > 0 ? "sites" : "all";
+  const requests = entries
+    .filter(({ count }) => count > 0)
+    .map(({ count, sizeGiB, storageClass = defaultClass }): Request => ({
+      name: "",
+      newTo,
+      count,
+      gib: sizeGiB,
+      storageClass,
+    }));
+  return { ...requester, requests, doubts: [] };
 }
 
 /**
@@ -121,85 +212,36 @@ export function programVolumes(
       requestersAt(resource, resources, stated).map((requester) => ({ ...requester, resource })),
     ),
   );
-  const resolve = (requester: Origin & Requester) => {
-    const { subject, resource } = requester;
-    const doubts = [...requester.doubts];
-    const counted = requester.requests.flatMap((request): readonly Volumes[] => {
-      if (request.storageClass === undefined && isReserved(requester, requesters)) return [];
-      const { storageClass = classes.defaultClass, gib } = request;
-      const place = classes.places.get(storageClass ?? "-");
-      if (place === undefined) {
-        const what = storageClass === undefined ? "the default" : "its";
-        doubts.push({ reason: `the program does not create ${what} storage class` });
-        return [];
-      }
-      if (gib === undefined) doubts.push({ reason: unsized, storageClass });
-      const count = request.count - adoptedBy(requester, request, requesters);
-      const newTo = request.storageClass === undefined ? "all" : request.newTo;
-      return count > 0
-        ? [{ ...request, subject, resource, storageClass, place, count, newTo }]
-        : [];
-    });
-    const open = doubts.flatMap((doubt) => {
-      const place = classes.places.get(doubt.storageClass ?? "-");
-      const canCost = place === undefined ? classes.canCost : place === "vps";
-      return place === "elsewhere" ? [] : { ...doubt, subject, resource, canCost };
-    });
-    return { counted, doubts: open };
-  };
   const readings = requesters.map((requester) => {
-    const [read, own] = [resolve(requester), statedFor(requester.subject, stated)];
-    if (read.doubts.length === 0 || own.length === 0) return read;
-    const named = requester.requests.filter(({ storageClass }) => storageClass !== undefined);
-    const statedGib = sum(own.map(({ count, sizeGiB = 0 }) => count * sizeGiB));
-    if (statedGib < sum(named.map(({ gib = 0 }) => gib)))
-      return resolve({ ...requester, doubts: [{ reason: "it requests more than is stated" }] });
-    const newTo: Request["newTo"] = named.length > 0 ? "sites" : "all";
-    const requests = own
-      .filter(({ count }) => count > 0)
-      .map(({ count, sizeGiB: gib, storageClass = classes.defaultClass }) => ({
-        name: "",
-        newTo,
-        count,
-        gib,
-        storageClass,
-      }));
-    return resolve({ ...requester, requests, doubts: [] });
+    const reading = resolve(requester, { classes, requesters });
+    const entries = statedFor(requester.subject, stated);
+    if (reading.doubts.length === 0 || entries.length === 0) return reading;
+    return resolve(asStated(requester, entries, classes), { classes, requesters });
   });
-  const doubts = readings.flatMap((one) => one.doubts);
+  const counted = readings.flatMap((reading) => reading.counted);
+  const doubts = readings.flatMap((reading) => reading.doubts);
   const requireAll = (): void => {
     collectUnknowns([
       classes.requireAll,
       ...doubts.map(({ resource }) => requestersOf(resource).requireAll),
     ]);
   };
-  return { counted: readings.flatMap((one) => one.counted), doubts, requireAll };
+  return { counted, doubts, requireAll };
 }
 
-const unsized = "the size of a claim is unknown";
+function costItemsOf({ resource, count, gib }: Volumes): CostItems {
+  const name = count === 1 ? `of ${resource.name}` : `of ${resource.name} ×${count}`;
+  const sizeGb = gib === undefined ? undefined : volumeGb(`${Math.ceil(gib)}Gi`);
+  if (sizeGb === undefined) return { billables: [], unknown: [`size of the volume ${name}`] };
+  return { billables: [{ kind: "volume", name, sizeGb: sizeGb * count }], unknown: [] };
+}
 
 /** The items of the bill for the volumes at Hetzner. */
-export const volumeCosts = ({
-  counted,
-  doubts,
-}: Omit<ProgramVolumes, "requireAll">): readonly CostItems[] => [
-  ...counted
-    .filter(({ place }) => place === "vps")
-    .map(({ resource, count, gib }): CostItems => {
-      const name = `of ${resource.name}${count === 1 ? "" : ` ×${count}`}`;
-      const sizeGb = gib === undefined ? undefined : volumeGb(`${Math.ceil(gib)}Gi`);
-      return sizeGb === undefined
-        ? { billables: [], unknown: [`size of the volume ${name}`] }
-        : { billables: [{ kind: "volume", name, sizeGb: sizeGb * count }], unknown: [] };
-    }),
-  {
-    billables: [],
-    unknown: [
-      ...new Set(
-        doubts
-          .filter(({ canCost, reason }) => canCost && reason !== unsized)
-          .map(({ resource }) => `volumes that ${resource.name} may claim`),
-      ),
-    ],
-  },
-];
+export function volumeCosts({ counted, doubts }: Reading): readonly CostItems[] {
+  const atHetzner = counted.filter(({ place }) => place === "vps");
+  // A volume without a size has an item of its own.
+  const uncounted = doubts
+    .filter(({ canCost, isOfSize }) => canCost && !isOfSize)
+    .map(({ resource }) => `volumes that ${resource.name} may claim`);
+  return [...atHetzner.map(costItemsOf), { billables: [], unknown: [...new Set(uncounted)] }];
+}

@@ -28,6 +28,8 @@ export interface Doubt {
   readonly storageClass?: string | undefined;
   /** The update knows the value. */
   readonly isPending?: boolean;
+  /** The volumes are counted, and only their size is unknown. */
+  readonly isOfSize?: boolean;
 }
 
 /** An object, a release or another resource that can make Kubernetes create volumes. */
@@ -53,96 +55,135 @@ function addClaims({ requests, doubts }: Requester, claims: readonly ClaimSpec[]
   );
 }
 
-/** Finds claims by the keys that most charts and operators use. @param counted the paths of claims that are read already */
+/** Reads a value below a map of a chart's values; undefined if it is unknown. */
+type MapReader = (...keys: readonly string[]) => unknown;
+
+/** The ends of the paths at which charts and operators describe a claim. */
+const claimPath = /(persistence|persistentVolume|Storage|ClaimTemplates?(\.\d+)?\.spec)$/;
+const typesWithoutClaim = ["emptyDir", "hostPath", "nfs"];
+
+/** Whether a map rules out a new claim, also for the maps in it. */
+function rulesOutClaims(read: MapReader): boolean {
+  if (read("enabled") === false || read("existingClaim")) return true;
+  return typesWithoutClaim.includes(textOrEmpty(read("type")));
+}
+
+/** @param globalClasses what the chart's `global` names as the class of all claims */
+function guessedRequest(
+  read: MapReader,
+  path: string,
+  replicas: number,
+  globalClasses: readonly unknown[],
+): Request | undefined {
+  const ownClass = classKeys.map((key) => textOrEmpty(read(key))).find(Boolean);
+  if (ownClass === undefined && !claimPath.test(path)) return undefined;
+
+  const gib = sizePaths.map((keys) => claimedGib(read(...keys))).find((size) => size !== undefined);
+  const statesClaim = (ownClass ?? gib ?? read("enabled")) !== undefined;
+  if (!statesClaim || replicas === 0) return undefined;
+
+  const storageClass =
+    ownClass ?? [read("className"), ...globalClasses].map(textOrEmpty).find(Boolean);
+  // By convention, "-" selects no class.
+  if (storageClass === "-") return undefined;
+  // The replicas can share a claim. One that names its class keeps the count of earlier releases.
+  if (ownClass === undefined) return { name: path, gib, storageClass, count: 1, newTo: "all" };
+  return { name: path, gib, storageClass, count: replicas, newTo: "sites" };
+}
+
+/**
+ * Finds claims by the keys that most charts and operators use.
+ *
+ * @param counted the paths of claims that are read already
+ */
 function addGuesses(
   { requests }: Requester,
   value: unknown,
   counted: readonly string[] = [],
 ): void {
-  const ofAll = ["storageClass", "defaultStorageClass"].map(
+  const globalClasses = ["storageClass", "defaultStorageClass"].map(
     (key) => known(() => valueAt(value, "global", key))?.value,
   );
-  eachMap(value, collectUnknowns, (map, path, count) => {
-    const at = (...keys: readonly string[]): unknown => known(() => valueAt(map, ...keys))?.value;
-    const name = path.join(".");
-    if (at("enabled") === false || at("existingClaim") || counted.includes(name)) return false;
-    if (name === "global" || /^(emptyDir|hostPath|nfs)$/.test(textOrEmpty(at("type"))))
-      return false;
-    const written = classKeys.map((key) => textOrEmpty(at(key))).find(Boolean);
-    const isForClaims =
-      /(persistence|persistentVolume|Storage|ClaimTemplates?(\.\d+)?\.spec)$/.test(name);
-    if (written === undefined && !isForClaims) return true;
-    const gib = sizePaths.map((keys) => claimedGib(at(...keys))).find((one) => one !== undefined);
-    const storageClass = written ?? [at("className"), ...ofAll].map(textOrEmpty).find(Boolean);
-    // By convention, "-" selects no class.
-    if (storageClass === "-" || count === 0 || (written ?? gib ?? at("enabled")) === undefined)
-      return true;
-    // The replicas can share a claim. One that names its class keeps the count of earlier releases.
-    requests.push({
-      name,
-      gib,
-      storageClass,
-      count: written ? count : 1,
-      newTo: written ? "sites" : "all",
-    });
+  eachMap(value, collectUnknowns, (map, keys, replicas) => {
+    const read: MapReader = (...below) => known(() => valueAt(map, ...below))?.value;
+    const path = keys.join(".");
+    if (path === "global" || counted.includes(path) || rulesOutClaims(read)) return false;
+    const request = guessedRequest(read, path, replicas, globalClasses);
+    if (request !== undefined) requests.push(request);
     return true;
   });
 }
 
-/** @throws for an unknown value, after it has added all that is known */
-export function addObject(to: Requester, one: KubernetesObject): void {
-  const { kind, object } = one;
-  const reason = unreadInObject(one);
-  if (reason !== undefined) {
-    const ofTenant = (key: string): string =>
-      kind === "Namespace"
-        ? textOrEmpty(valueAt(object, "metadata", "annotations", `hybrid.cluster/${key}`))
-        : "";
-    if (ofTenant("storage") !== "0Gi")
-      to.doubts.push({ reason, storageClass: ofTenant("storage-class") || undefined });
-    addGuesses(to, valueAt(object, "spec"));
-  } else if (kind === "PersistentVolumeClaim") {
-    addClaims(to, [{ name: "", count: 1, ...specOfClaim(object) }]);
-  } else {
-    // The count needs no name, which can be unknown.
-    const unnamed = Object.create(one, { name: { value: "" } }) as KubernetesObject;
-    addClaims(
-      to,
-      operatorClaims(one) ?? manifestWorkloads(unnamed).flatMap(({ claims }) => claims()),
-    );
-  }
+/** The namespace of a tenant states its storage in annotations. "" for any other object. */
+function tenantSetting(
+  { kind, object }: KubernetesObject,
+  key: "storage" | "storage-class",
+): string {
+  if (kind !== "Namespace") return "";
+  return textOrEmpty(valueAt(object, "metadata", "annotations", `hybrid.cluster/${key}`));
 }
+
+function claimsOf(manifest: KubernetesObject): readonly ClaimSpec[] {
+  if (manifest.kind === "PersistentVolumeClaim") {
+    return [{ name: "", count: 1, ...specOfClaim(manifest.object) }];
+  }
+  // The count needs no name, which can be unknown.
+  const unnamed = Object.create(manifest, { name: { value: "" } }) as KubernetesObject;
+  return operatorClaims(manifest) ?? manifestWorkloads(unnamed).flatMap(({ claims }) => claims());
+}
+
+/** @throws for an unknown value, after it has added all that is known */
+export function addObject(to: Requester, manifest: KubernetesObject): void {
+  const reason = unreadInObject(manifest);
+  if (reason === undefined) {
+    addClaims(to, claimsOf(manifest));
+    return;
+  }
+  const mayHaveVolumes = tenantSetting(manifest, "storage") !== "0Gi";
+  if (mayHaveVolumes) {
+    to.doubts.push({ reason, storageClass: tenantSetting(manifest, "storage-class") || undefined });
+  }
+  addGuesses(to, valueAt(manifest.object, "spec"));
+}
+
+const parentPath = (path: string): string => path.replace(/\.[^.]+$/, "");
 
 function addResource(to: Requester, resource: ResourceValidationArgs): void {
   const reason = unreadInResource(resource);
   if (reason !== undefined) to.doubts.push({ reason });
   const release = releaseOf(resource);
   if (release === undefined) return;
-  const paths = (release.chart?.workloads ?? []).flatMap(
-    ({ claim }) => claim?.storageClass.replace(/\.[^.]+$/, "") ?? [],
+  const describedPaths = (release.chart?.workloads ?? []).flatMap(({ claim }) =>
+    claim ? [parentPath(claim.storageClass)] : [],
   );
-  collectUnknowns([
-    () => {
-      addGuesses(to, resource.props["values"], paths);
-    },
-    () => {
-      if (release.chart === undefined) return;
-      for (const { name, storageClass } of to.requests)
-        to.doubts.push({ reason: `the catalogue does not describe values.${name}`, storageClass });
-      eachWorkload(resource, ({ name, claims }) => {
-        addClaims(
-          to,
-          claims().map((claim) => ({ ...claim, name })),
-        );
-      });
-    },
-  ]);
+  const guessClaims = (): void => {
+    addGuesses(to, resource.props["values"], describedPaths);
+  };
+  const addDescribedClaims = (): void => {
+    if (release.chart === undefined) return;
+    // So far, the requests are the guesses.
+    for (const { name, storageClass } of to.requests) {
+      to.doubts.push({ reason: `the catalogue does not describe values.${name}`, storageClass });
+    }
+    eachWorkload(resource, ({ name, claims }) => {
+      const named = claims().map((claim) => ({ ...claim, name }));
+      addClaims(to, named);
+    });
+  };
+  collectUnknowns([guessClaims, addDescribedClaims]);
 }
 
 export const pending: Doubt = {
   reason: "this preview cannot read all its values",
   isPending: true,
 };
+
+/** Whether it requests volumes, or can change what others request. */
+function matters(requester: Requester): boolean {
+  const { requests, doubts, object } = requester;
+  if (requests.length > 0 || doubts.length > 0 || isChange(requester)) return true;
+  return object?.kind === "StatefulSet" || object?.kind === "PersistentVolume";
+}
 
 /** What a resource requests. `requireAll` throws if a value is unknown. */
 export const requestersOf = oncePerResource((resource: ResourceValidationArgs) => {
@@ -165,17 +206,13 @@ export const requestersOf = oncePerResource((resource: ResourceValidationArgs) =
   read(whole, () => {
     addResource(whole, resource);
     eachObject(resource, (object) => {
-      const one = { subject: object.subject, object, requests: [], doubts: [] };
-      all.push(one);
-      read(one, () => {
-        addObject(one, object);
+      const part: Requester = { subject: object.subject, object, requests: [], doubts: [] };
+      all.push(part);
+      read(part, () => {
+        addObject(part, object);
       });
     });
   });
-  const matters = (one: Requester): boolean =>
-    one.requests.length + one.doubts.length > 0 ||
-    isChange(one) ||
-    ["StatefulSet", "PersistentVolume"].includes(one.object?.kind ?? "");
   const requireAll = (): void => {
     collectUnknowns(unknowns);
   };

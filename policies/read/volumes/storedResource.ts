@@ -7,12 +7,12 @@ import { throwingOnUnknown } from "../../engine/unknown";
 const claimKey = /^(spec|values|items|replicas|instances|persistence|storageClass(Name)?)$/;
 
 function withoutSecrets(value: unknown, key = ""): unknown {
-  if (Array.isArray(value)) return value.map((one) => withoutSecrets(one));
-  if (value === maskedSecret || (isRecord(value) && signatureKey in value))
-    return claimKey.test(key) ? unknownValue : maskedSecret;
+  if (Array.isArray(value)) return value.map((item) => withoutSecrets(item));
+  const isSecret = value === maskedSecret || (isRecord(value) && signatureKey in value);
+  if (isSecret) return claimKey.test(key) ? unknownValue : maskedSecret;
   if (!isRecord(value)) return value;
   return Object.fromEntries(
-    Object.entries(value).map(([at, one]) => [at, withoutSecrets(one, at)]),
+    Object.entries(value).map(([childKey, child]) => [childKey, withoutSecrets(child, childKey)]),
   );
 }
 

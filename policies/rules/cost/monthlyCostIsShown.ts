@@ -38,15 +38,14 @@ export const monthlyCostIsShown: ResourceValidationPolicy & StackValidationPolic
     const isFree = isComplete && bill.lines.length === 0;
     if (isFree || isExempt(configured.exemptions ?? [], subject)) return;
     reportFact({ [isComplete ? "monthlyEuros" : "leastEuros"]: totalEuros(bill.lines) });
-    report(
-      `${subject}: ${costSummary({
-        ...cost,
-        budget: settings && budgetOf(settings),
-        asOf: hetznerPrices.asOf,
-        ageDays: priceAgeDays(hetznerPrices, new Date().toISOString()),
-        maximumAgeDays: (settings ?? defaultCostSettings).maximumPriceAgeDays,
-        eurosPerDollar: hetznerPrices.eurosPerDollar.rate,
-      })}`,
-    );
+    const summary = costSummary({
+      ...cost,
+      budget: settings && budgetOf(settings),
+      asOf: hetznerPrices.asOf,
+      ageDays: priceAgeDays(hetznerPrices, new Date().toISOString()),
+      maximumAgeDays: (settings ?? defaultCostSettings).maximumPriceAgeDays,
+      eurosPerDollar: hetznerPrices.eurosPerDollar.rate,
+    });
+    report(`${subject}: ${summary}`);
   },
 };

@@ -4,15 +4,17 @@ import { moveHome } from "../../read/volumes/attachable";
 import { type Bill, totalEuros } from "../../../config/model/cost/bill";
 import { ofSite, ofStorage, shownEuros, sites } from "../../read/costSummary";
 import { costThresholds, noteCostSettings } from "../../engine/costSettings";
-import { costItemsOf, isWholeCost, programCost } from "../../read/programCost";
+import { costItemsOf, isWholeCost, type ProgramCost, programCost } from "../../read/programCost";
 import { earlierVolumes } from "../../read/volumes/earlierVolumes";
 import { contentRule } from "../../engine/contentRule";
-import type { Report } from "../../engine/rule";
+import type { Program, Report, Settings } from "../../engine/rule";
 import { unchecked } from "../../engine/unknown";
+import type { Volumes } from "../../read/volumes/programVolumes";
 
 /** Tolerance for rounding errors. */
 const toleranceEuros = 1e-6;
 
+/** The sums that have a budget. */
 const parts = [
   {
     subject: "monthly cost",
@@ -27,16 +29,25 @@ const parts = [
   { subject: "monthly cost of storage", eurosOf: ofStorage, budget: "storageBudgetEuros" },
 ] as const;
 
+type Part = (typeof parts)[number];
+type Budgets = Settings<typeof costThresholds>;
+
+const exceeds = (bill: Bill, { eurosOf, budget }: Part, settings: Budgets): boolean =>
+  eurosOf(bill) > settings[budget] + toleranceEuros;
+
 /** A server or a load balancer without a price is not within the budget. */
 function requirePrice(resource: PolicyResource, own: OwnCosts, report: Report): void {
   const [item] = costItemsOf(resource).billables;
   if (item?.kind !== "server" && item?.kind !== "loadBalancer") return;
-  if (ownersBill([item], { ...own, trafficTb: 0 }).unpriced.length === 0) return;
+  const hasPrice = ownersBill([item], { ...own, trafficTb: 0 }).unpriced.length === 0;
+  if (hasPrice) return;
   const [key] = missingPrices([item], own);
   const orderedOn = item.kind === "server" ? item.orderedOn?.slice(0, 10) : undefined;
+  const asType = key ? ` as ${key}` : "";
+  const ordered = orderedOn ? `, ordered on ${orderedOn}` : "";
   report({
     subject: `${item.kind === "server" ? "server" : "load balancer"} '${resource.name}'`,
-    actual: `has no price${key ? ` as ${key}` : ""}${orderedOn ? `, ordered on ${orderedOn}` : ""}`,
+    actual: `has no price${asType}${ordered}`,
     expected: "a price to compare with the budget",
     fix:
       key === undefined
@@ -45,6 +56,44 @@ function requirePrice(resource: PolicyResource, own: OwnCosts, report: Report): 
     urn: resource.urn,
     isNew: true,
   });
+}
+
+function checkBudgets(
+  cost: ProgramCost,
+  program: Program,
+  settings: Budgets,
+  report: Report,
+): void {
+  const { bill, volumes } = cost;
+  const exceeded = parts.filter((part) => exceeds(bill, part, settings));
+  // All limits together, because the total contains the others.
+  const allowedBy = Object.fromEntries(
+    exceeded.map(({ eurosOf, budget }) => [budget, Math.ceil(eurosOf(bill))]),
+  );
+  const atLeast = isWholeCost(cost) ? "" : "at least ";
+  const atHetzner = volumes.counted.filter(({ place }) => place === "vps");
+  const billWith = (counted: readonly Volumes[]): Bill =>
+    programCost(program, settings, { ...volumes, counted }).bill;
+  for (const part of exceeded) {
+    const isOfStorage = part.budget === "storageBudgetEuros";
+    report({
+      subject: part.subject,
+      actual: `is ${atLeast}${shownEuros(part.eurosOf(bill))} EUR`,
+      expected: `${shownEuros(settings[part.budget])} EUR at most`,
+      allowedBy,
+      fix: isOfStorage ? `${moveHome(program.inputs)}request smaller or fewer volumes.` : undefined,
+      earlierVolumes: earlierVolumes(atHetzner, "hetzner", (some) =>
+        exceeds(billWith(some), part, settings),
+      ),
+    });
+  }
+}
+
+/** Throws for the costs that only the update knows. `volumes-are-counted` names what the update cannot count either. */
+function requireKnownCosts({ volumes }: ProgramCost, program: Program, settings: Budgets): void {
+  const doubts = volumes.doubts.filter(({ isPending }) => isPending);
+  const pending = programCost(program, settings, { ...volumes, doubts }).unknown;
+  if (pending.length > 0) throw unchecked(pending);
 }
 
 /** A larger type, a forgotten server or a lost held price costs money every month. */
@@ -60,33 +109,7 @@ export const monthlyCostIsWithinBudget = contentRule(
     noteCostSettings(settings);
     for (const resource of program.resources) requirePrice(resource, settings, report);
     const cost = programCost(program, settings);
-    const { bill, volumes } = cost;
-    const exceeds = ({ eurosOf, budget }: (typeof parts)[number], of: Bill): boolean =>
-      eurosOf(of) > settings[budget] + toleranceEuros;
-    const exceeded = parts.filter((part) => exceeds(part, bill));
-    // All limits together, because the total contains the others.
-    const allowedBy = Object.fromEntries(
-      exceeded.map(({ eurosOf, budget }) => [budget, Math.ceil(eurosOf(bill))]),
-    );
-    const least = isWholeCost(cost) ? "" : "at least ";
-    const priced = volumes.counted.filter(({ place }) => place === "vps");
-    for (const part of exceeded) {
-      report({
-        subject: part.subject,
-        actual: `is ${least}${shownEuros(part.eurosOf(bill))} EUR`,
-        expected: `${shownEuros(settings[part.budget])} EUR at most`,
-        allowedBy,
-        ...(part.budget === "storageBudgetEuros" && {
-          fix: `${moveHome(program.inputs)}request smaller or fewer volumes.`,
-        }),
-        earlierVolumes: earlierVolumes(priced, "hetzner", (counted) =>
-          exceeds(part, programCost(program, settings, { ...volumes, counted }).bill),
-        ),
-      });
-    }
-    // `volumes-are-counted` names what the update cannot count either.
-    const doubts = volumes.doubts.filter(({ isPending }) => isPending);
-    const pending = programCost(program, settings, { ...volumes, doubts }).unknown;
-    if (pending.length > 0) throw unchecked(pending);
+    checkBudgets(cost, program, settings, report);
+    requireKnownCosts(cost, program, settings);
   },
 );

@@ -25,8 +25,8 @@ export const routesHaveNoOtherRecords = programRule(
     let hasExternalDns = false;
     const read = inputs.map((resource) => () => {
       if (releaseOf(resource)?.chartName === "external-dns") hasExternalDns = true;
-      eachObject(resource, (one) => {
-        const { kind, group, subject, object } = one;
+      eachObject(resource, (manifest) => {
+        const { kind, group, subject, object } = manifest;
         if (group === "gateway.networking.k8s.io" && kind.endsWith("Route")) {
           for (const host of toStrings(valueAt(object, "spec", "hostnames"))) {
             hosts.set(hostOf(host), { subject, isOfProgram: isProgramResource(resource) });

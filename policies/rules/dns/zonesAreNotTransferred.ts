@@ -49,12 +49,12 @@ export const zonesAreNotTransferred = resourceRule(
         }
       },
       () => {
-        eachObject(resource, (one) => {
-          if (one.group !== "dns.cav.enablers.ob" || !one.kind.endsWith("Zone")) return;
-          const zoneKind = valueAt(one.object, "spec", "kind");
+        eachObject(resource, (manifest) => {
+          if (manifest.group !== "dns.cav.enablers.ob" || !manifest.kind.endsWith("Zone")) return;
+          const zoneKind = valueAt(manifest.object, "spec", "kind");
           if (zoneKind === "Native") return;
           report({
-            subject: one.subject,
+            subject: manifest.subject,
             actual: `kind is ${formatJson(zoneKind)}`,
             expected: "Native",
           });

@@ -28,9 +28,11 @@ export const zonesAreProvedByDns = programRule(
     const issuers: { readonly subject: string; readonly urn: string }[] = [];
     collectUnknowns(
       inputs.map((resource) => () => {
-        eachObject(resource, (one) => {
-          if (one.kind === "ClusterZone" || one.kind === "Zone") zones.push(one.name);
-          if (provesOverHttpOnly(one)) issuers.push({ subject: one.subject, urn: resource.urn });
+        eachObject(resource, (manifest) => {
+          if (manifest.kind === "ClusterZone" || manifest.kind === "Zone")
+            zones.push(manifest.name);
+          if (provesOverHttpOnly(manifest))
+            issuers.push({ subject: manifest.subject, urn: resource.urn });
         });
       }),
     );

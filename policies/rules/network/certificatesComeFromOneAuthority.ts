@@ -34,15 +34,15 @@ export const certificatesComeFromOneAuthority = programRule(
   ({ inputs }, { directories }, report) => {
     const directoryOf = new Map<string, unknown>();
     const readIssuers = inputs.map((resource) => () => {
-      eachObject(resource, (one) => {
-        const { kind, group, object } = one;
+      eachObject(resource, (manifest) => {
+        const { kind, group, object } = manifest;
         if (group !== "cert-manager.io" || !/^(?:Cluster)?Issuer$/.test(kind)) return;
         if (valueAt(object, "spec", "acme") === undefined) return;
         const server = valueAt(object, "spec", "acme", "server");
-        directoryOf.set(one.name, server);
+        directoryOf.set(manifest.name, server);
         if (directories.includes(String(server))) return;
         const expected = directories.join(" or ");
-        const { subject } = one;
+        const { subject } = manifest;
         report({ subject, actual: `uses ${formatJson(server)}`, expected, urn: resource.urn });
       });
     });

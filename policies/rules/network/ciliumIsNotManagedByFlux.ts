@@ -12,9 +12,9 @@ export const ciliumIsNotManagedByFlux = resourceRule(
     thresholds: {},
   },
   (resource, _settings, report) => {
-    eachObject(resource, (one) => {
-      if (!one.group.endsWith("fluxcd.io")) return;
-      const { subject, name, object } = one;
+    eachObject(resource, (manifest) => {
+      if (!manifest.group.endsWith("fluxcd.io")) return;
+      const { subject, name, object } = manifest;
       const places = [
         name,
         valueAt(object, "spec", "chart", "spec", "chart"),

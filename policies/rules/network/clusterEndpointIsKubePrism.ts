@@ -42,8 +42,8 @@ const texts = {
     kubePrismPort: {
       type: "integer",
       minimum: 1,
-      maximum: 65_535,
-      default: 7_445,
+      maximum: 65535,
+      default: 7445,
       description: "TCP port on which KubePrism listens on every node.",
     },
   },
@@ -78,7 +78,9 @@ const ofMachine = resourceRule(texts, (resource, { kubePrismPort }, report) => {
   if (main.some((document) => hasVip(document["machine"]))) {
     report({ subject, actual: "machine.network has a `vip`", expected: "no virtual IP" });
   }
-  for (const kind of virtualAddressKinds.filter((one) => ofKind(documents, one).length > 0)) {
+  for (const kind of virtualAddressKinds.filter(
+    (candidate) => ofKind(documents, candidate).length > 0,
+  )) {
     report({ subject, actual: `has a ${kind}`, expected: "no virtual IP" });
   }
   collectUnknowns([

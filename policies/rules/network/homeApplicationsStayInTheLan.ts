@@ -23,14 +23,19 @@ const isPublic = (source: string): boolean =>
 function routeFaults({ object, namespace }: KubernetesObject, home: Home): readonly Fault[] {
   const rules = listAt(object, "spec", "rules");
   const backends = rules.flatMap((rule) => listAt(rule, "backendRefs"));
-  const namespaces = [namespace, ...toStrings(backends.map((one) => valueAt(one, "namespace")))];
+  const namespaces = [
+    namespace,
+    ...toStrings(backends.map((backend) => valueAt(backend, "namespace"))),
+  ];
   const hostnames = toStrings([
     ...listAt(object, "spec", "hostnames"),
     ...rules.map((rule) => valueAt(rule, "host")),
   ]);
   const actual = [
-    ...home.namespaces.filter((one) => namespaces.includes(one)).map((one) => `namespace ${one}`),
-    ...home.hostnames.filter((one) => hostnames.includes(one)),
+    ...home.namespaces
+      .filter((name) => namespaces.includes(name))
+      .map((name) => `namespace ${name}`),
+    ...home.hostnames.filter((hostname) => hostnames.includes(hostname)),
   ];
   if (actual.length === 0) return [];
   return [[`publishes ${actual.join(" and ")}`, "no route to an application with `access: home`"]];
@@ -70,7 +75,7 @@ function policyFaults({ object, namespace }: KubernetesObject): readonly Fault[]
         // Ports without a source are open to all.
         ...(!hasSource && listAt(rule, "toPorts").length > 0 ? ["all"] : []),
         ...entities.filter(
-          (one) => publicEntities.test(one) || (one === "cluster" && !isOfResolver),
+          (entity) => publicEntities.test(entity) || (entity === "cluster" && !isOfResolver),
         ),
         ...toStrings([...listAt(rule, "fromCIDR"), ...sets]).filter(isPublic),
       ];
@@ -80,12 +85,12 @@ function policyFaults({ object, namespace }: KubernetesObject): readonly Fault[]
   return [[`admits ${formatJson(sources)}`, "only private networks and selected pods"]];
 }
 
-function faultsOf(one: KubernetesObject, home: Home): readonly Fault[] {
-  const { kind, group } = one;
+function faultsOf(manifest: KubernetesObject, home: Home): readonly Fault[] {
+  const { kind, group } = manifest;
   const isRoute = group === "gateway.networking.k8s.io" && kind.endsWith("Route");
-  if (isRoute || kind === "Ingress") return routeFaults(one, home);
+  if (isRoute || kind === "Ingress") return routeFaults(manifest, home);
   const read = { Service: serviceFaults, CiliumNetworkPolicy: policyFaults }[kind];
-  return read !== undefined && home.namespaces.includes(one.namespace) ? read(one) : [];
+  return read !== undefined && home.namespaces.includes(manifest.namespace) ? read(manifest) : [];
 }
 
 /** Such an application often has no login of its own. */
@@ -109,9 +114,9 @@ export const homeApplicationsStayInTheLan = programRule(
     };
     collectUnknowns(
       inputs.map((resource) => () => {
-        eachObject(resource, (one) => {
-          for (const [actual, expected] of faultsOf(one, home)) {
-            report({ subject: one.subject, actual, expected, urn: resource.urn });
+        eachObject(resource, (manifest) => {
+          for (const [actual, expected] of faultsOf(manifest, home)) {
+            report({ subject: manifest.subject, actual, expected, urn: resource.urn });
           }
         });
       }),

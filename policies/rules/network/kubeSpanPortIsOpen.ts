@@ -45,8 +45,8 @@ export const kubeSpanPortIsOpen = stackRule(
       kubeSpanPort: {
         type: "integer",
         minimum: 1,
-        maximum: 65_535,
-        default: 51_820,
+        maximum: 65535,
+        default: 51820,
         description: "UDP port of KubeSpan; Talos has no setting for it.",
       },
     },

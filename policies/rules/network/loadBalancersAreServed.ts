@@ -56,17 +56,18 @@ export const loadBalancersAreServed = programRule(
           }
           return;
         }
-        eachObject(resource, (one) => {
-          if (one.kind === "CiliumLoadBalancerIPPool") served.add(namespaceOfPool(one.object));
-          if (one.kind !== "Service") return;
-          if (valueAt(one.object, "spec", "type") !== "LoadBalancer") return;
+        eachObject(resource, (manifest) => {
+          if (manifest.kind === "CiliumLoadBalancerIPPool")
+            served.add(namespaceOfPool(manifest.object));
+          if (manifest.kind !== "Service") return;
+          if (valueAt(manifest.object, "spec", "type") !== "LoadBalancer") return;
           const actual = "spec.type is LoadBalancer, and nothing serves load balancers here";
           found.push({
-            subject: one.subject,
+            subject: manifest.subject,
             actual,
             expected,
             urn,
-            namespace: () => one.namespace,
+            namespace: () => manifest.namespace,
           });
         });
       }),

@@ -53,7 +53,7 @@ function checkHostPorts(resource: ResourceValidationArgs, report: Report): void 
 const resolversOf = ({ ofKind, setting }: Machine): readonly unknown[] => [
   ...ofKind("ResolverConfig")
     .flatMap(({ nameservers }) => nameservers)
-    .map((one) => valueAt(one, "address")),
+    .map((nameserver) => valueAt(nameserver, "address")),
   ...[known(() => setting(undefined, "machine", "network", "nameservers"))?.value].flat(),
 ];
 
@@ -71,7 +71,7 @@ function checkResolvers(program: Program, report: Report): void {
     if (!hosts.has(nodeText(host, "hostname"))) continue;
     const address = known(() => nodeText(host, "address"))?.value;
     if (address === undefined) continue;
-    for (const machine of program.inputs.flatMap((one) => machineOf(one) ?? [])) {
+    for (const machine of program.inputs.flatMap((resource) => machineOf(resource) ?? [])) {
       if (machine.name === host.name || !resolversOf(machine).includes(address)) continue;
       report({
         subject: machine.subject,

@@ -138,7 +138,7 @@ function checkRule(
   if (isAllowed()) return;
 
   const isAdminPort = isCovered(span, [
-    ...entries.filter(({ client }) => client === undefined).map((one) => one.span),
+    ...entries.filter(({ client }) => client === undefined).map((entry) => entry.span),
     ...adminPorts.map(portSpan),
   ]);
   const { shortestAdminPrefixIpv4, shortestAdminPrefixIpv6 } = settings;
@@ -149,7 +149,7 @@ function checkRule(
       const source = String(read());
       if (isAllowed(source)) return;
       if (!isWorld(source, shortestAdminPrefixIpv4, shortestAdminPrefixIpv6)) {
-        for (const port of adminPorts.filter((one) => overlaps(portSpan(one), span))) {
+        for (const port of adminPorts.filter((adminPort) => overlaps(portSpan(adminPort), span))) {
           adminSources.set(port, [...(adminSources.get(port) ?? []), source]);
         }
         const isAdmin = cidrs?.some((cidr) => isWithin(source, cidr)) ?? isAdminPort;

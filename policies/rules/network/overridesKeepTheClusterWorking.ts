@@ -76,10 +76,12 @@ function checkMachines({ inputs, resources }: Program, report: Report): void {
       return fault === false ? [] : [{ resource, fault }];
     }),
   );
-  for (const [path, { fault, resource }] of new Map(found.map((each) => [each.fault.path, each]))) {
+  for (const [path, { fault, resource }] of new Map(
+    found.map((entry) => [entry.fault.path, entry]),
+  )) {
     const patched = found
-      .filter((other) => other.fault.path === path)
-      .map((other) => other.resource);
+      .filter((entry) => entry.fault.path === path)
+      .map((entry) => entry.resource);
     report({
       subject: `machine config ${path}`,
       actual: `is patched on ${patched

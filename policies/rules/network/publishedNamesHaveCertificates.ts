@@ -20,8 +20,8 @@ function requireIssuer({ object, subject }: KubernetesObject, report: Report): v
   report({ subject, actual: "has no issuer", expected: "cert-manager.io/cluster-issuer" });
 }
 
-function checkIngress(one: KubernetesObject, report: Report): void {
-  const { object } = one;
+function checkIngress(ingress: KubernetesObject, report: Report): void {
+  const { object } = ingress;
   const hosts = elementReaders(valueAt(object, "spec", "tls")).flatMap((read) =>
     elementReaders(valueAt(read(), "hosts")).map((host) => String(host())),
   );
@@ -30,9 +30,9 @@ function checkIngress(one: KubernetesObject, report: Report): void {
     .filter((host) => !hosts.includes(String(host)));
   if (hosts.length === 0 || open.length > 0) {
     const actual = `has no TLS for ${open.length === 0 ? "any name" : open.map(formatJson).join(", ")}`;
-    report({ subject: one.subject, actual, expected: "spec.tls with every host" });
+    report({ subject: ingress.subject, actual, expected: "spec.tls with every host" });
   }
-  requireIssuer(one, report);
+  requireIssuer(ingress, report);
 }
 
 interface Listener {
@@ -59,8 +59,8 @@ const listenersOf = (object: unknown): readonly Listener[] =>
     };
   });
 
-function checkGateway(one: KubernetesObject, report: Report): void {
-  const { object } = one;
+function checkGateway(gateway: KubernetesObject, report: Report): void {
+  const { object } = gateway;
   const serving: unknown[] = [];
   collectUnknowns(
     elementReaders(valueAt(object, "spec", "listeners")).map((read) => () => {
@@ -73,10 +73,10 @@ function checkGateway(one: KubernetesObject, report: Report): void {
       if (mode !== "Terminate" || count === 1) return;
       const name = String(valueAt(listener, "name"));
       const actual = `listener '${name}' has ${count} certificates`;
-      report({ subject: one.subject, actual, expected: "exactly one" });
+      report({ subject: gateway.subject, actual, expected: "exactly one" });
     }),
   );
-  if (serving.length > 0) requireIssuer(one, report);
+  if (serving.length > 0) requireIssuer(gateway, report);
 }
 
 /** Whether a listener serves a host name. One without a host name serves all. */
@@ -101,14 +101,16 @@ const parentsOf = (route: KubernetesObject, gateways: readonly Gateway[]) =>
     const parent = read();
     const name = valueAt(parent, "name");
     const namespace = valueAt(parent, "namespace") ?? route.namespace;
-    const gateway = gateways.find((one) => one.name === name && one.namespace === namespace);
+    const gateway = gateways.find(
+      (candidate) => candidate.name === name && candidate.namespace === namespace,
+    );
     if (gateway === undefined || isRedirect(route.object)) return [];
     const section = valueAt(parent, "sectionName");
     const port = valueAt(parent, "port");
     const attached = gateway.listeners.filter(
-      (one) =>
-        (section === undefined || one.name === section) &&
-        (port === undefined || one.port === port),
+      (listener) =>
+        (section === undefined || listener.name === section) &&
+        (port === undefined || listener.port === port),
     );
     return [{ gateway, section, attached }];
   });
@@ -118,11 +120,13 @@ function checkRoute(route: KubernetesObject, gateways: readonly Gateway[], repor
   const hosts = toStrings(valueAt(object, "spec", "hostnames"));
   const parents = parentsOf(route, gateways);
   const allAttached = parents.flatMap(({ attached }) => attached);
-  const unattached = hosts.filter((host) => !allAttached.some((one) => serves(one, host)));
+  const unattached = hosts.filter(
+    (host) => !allAttached.some((listener) => serves(listener, host)),
+  );
   for (const { gateway, section, attached } of parents) {
     const withTls = gateway.listeners.filter(({ hasTls }) => hasTls);
-    const unserved = hosts.filter((host) => !withTls.some((one) => serves(one, host)));
-    const [listener] = withTls.filter((one) => hosts.some((host) => serves(one, host)));
+    const unserved = hosts.filter((host) => !withTls.some((listener) => serves(listener, host)));
+    const [listener] = withTls.filter((candidate) => hosts.some((host) => serves(candidate, host)));
     const expected = "a listener with TLS";
     const fix =
       listener === undefined
@@ -141,7 +145,9 @@ function checkRoute(route: KubernetesObject, gateways: readonly Gateway[], repor
       report({ subject, actual, expected, fix });
     } else if (unattached.length > 0) {
       const actual = `listener ${formatJson(section)} does not serve ${unattached.join(", ")}`;
-      const missing = withTls.find((one) => unattached.some((host) => serves(one, host)));
+      const missing = withTls.find((candidate) =>
+        unattached.some((host) => serves(candidate, host)),
+      );
       const add = `add an entry with sectionName ${formatJson(missing?.name)} to spec.parentRefs.`;
       report({
         subject,

@@ -15,12 +15,8 @@ function passingNames(value: unknown, path: readonly string[] = []): readonly st
     const at = path.join(".");
     return passingName.test(value) && at !== installDisk ? [at] : [];
   }
-  const children: readonly (readonly [string, unknown])[] = Array.isArray(value)
-    ? value.map((child: unknown, index) => [String(index), child])
-    : isRecord(value)
-      ? Object.entries(value)
-      : [];
-  return children.flatMap(([key, child]) => passingNames(child, [...path, key]));
+  if (!Array.isArray(value) && !isRecord(value)) return [];
+  return Object.entries(value).flatMap(([key, child]) => passingNames(child, [...path, key]));
 }
 
 const placeIn = ({ kind }: MachineDocument, at: string): string =>

@@ -24,7 +24,7 @@ export const machinesSelectTheirDisk = resourceRule(
     const identities = ["wwid", "serial"].flatMap((key) => valueAt(selector, key) ?? []);
     if (
       identities.length > 0 &&
-      identities.every((one) => typeof one === "string" && /^[^*]+$/.test(one))
+      identities.every((identity) => typeof identity === "string" && /^[^*]+$/.test(identity))
     )
       return;
     report({

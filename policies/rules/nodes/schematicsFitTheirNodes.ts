@@ -42,11 +42,11 @@ export const schematicsFitTheirNodes = programRule(
         if (isOwn || ownSchematics.includes(name)) return;
         const kind = [place, label("nvidia.com/gpu") === "true", ltsDrivers.includes(name)].join();
         const { schematic } = installer;
-        const other = schematics.get(kind);
-        if (other === undefined) schematics.set(kind, { subject, schematic });
-        else if (other.schematic !== schematic) {
+        const first = schematics.get(kind);
+        if (first === undefined) schematics.set(kind, { subject, schematic });
+        else if (first.schematic !== schematic) {
           const actual = `installs schematic ${schematic.slice(0, 12)}`;
-          const expected = `${other.schematic.slice(0, 12)}, as ${other.subject}`;
+          const expected = `${first.schematic.slice(0, 12)}, as ${first.subject}`;
           report({ subject, actual, expected, urn });
         }
       }),

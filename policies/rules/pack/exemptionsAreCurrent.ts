@@ -1,6 +1,7 @@
 import type { ResourceValidationPolicy, StackValidationPolicy } from "@pulumi/policy";
 import { expiredExemptions } from "../../engine/exemptions";
 import { takeUnknownNames } from "../../engine/unknownSettings";
+import { violationText } from "../../engine/violation";
 
 const remediationSteps = "correct the violation and remove the exemption, or set a later day.";
 
@@ -17,13 +18,12 @@ export const exemptionsAreCurrent: ResourceValidationPolicy & StackValidationPol
   },
   validateStack: (_stack, report) => {
     for (const { rule, resource, expires, reason } of expiredExemptions.take()) {
-      report(
-        `exemption of ${resource} from ${rule}: expired on ${expires} (reason: ${reason}), ` +
-          `expected a later day. Fix: ${remediationSteps}`,
-      );
+      const problem = `exemption of ${resource} from ${rule}: expired on ${expires} (reason: ${reason}), expected a later day`;
+      report(violationText({ problem, fix: remediationSteps }));
     }
     for (const { what, fix } of takeUnknownNames()) {
-      report(`${what}: does not exist, expected a name of policies/README.md. Fix: ${fix}.`);
+      const problem = `${what}: does not exist, expected a name of policies/README.md`;
+      report(violationText({ problem, fix: `${fix}.` }));
     }
   },
 };

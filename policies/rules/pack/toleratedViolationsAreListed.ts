@@ -1,5 +1,6 @@
 import type { ResourceValidationPolicy, StackValidationPolicy } from "@pulumi/policy";
 import { toleratedViolations } from "../../engine/rule";
+import { violationText } from "../../engine/violation";
 
 /** A rule that sees more than before must not stop a cluster that already runs. This rule has no exemptions. */
 export const toleratedViolationsAreListed: ResourceValidationPolicy & StackValidationPolicy = {
@@ -14,6 +15,7 @@ export const toleratedViolationsAreListed: ResourceValidationPolicy & StackValid
     toleratedViolations.beginAt(resource);
   },
   validateStack: (_stack, report) => {
-    for (const { message, urn } of toleratedViolations.take()) report(message, urn);
+    for (const violation of toleratedViolations.take())
+      report(violationText(violation), violation.urn);
   },
 };

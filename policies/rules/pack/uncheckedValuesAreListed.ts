@@ -48,7 +48,11 @@ function withoutNewAddresses(
   values: readonly UncheckedValue[],
   resources: readonly PolicyResource[],
 ): readonly UncheckedValue[] {
-  if (!resources.some((one) => one.type === resourceType.primaryIp && isNodeMachine(one)))
+  if (
+    !resources.some(
+      (resource) => resource.type === resourceType.primaryIp && isNodeMachine(resource),
+    )
+  )
     return values;
   const own = new Set(resources.filter(isProgramResource).map(shownResource));
   return values.filter(

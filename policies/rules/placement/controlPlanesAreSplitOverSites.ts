@@ -1,15 +1,10 @@
 import { clusters, controlPlanesBySite } from "../../read/clusterNodes";
 import { stackRule } from "../../engine/rule";
-import { collectUnknowns } from "../../engine/unknown";
+import { fitsCount, siteCountSetting } from "../../engine/siteSetting";
+import { checkEach } from "../../engine/unknown";
 
-const anyNumber = -1;
-const exactly = (what: string) =>
-  ({
-    type: "integer",
-    minimum: anyNumber,
-    default: anyNumber,
-    description: `Exact number of control planes ${what}; -1 accepts every number.`,
-  }) as const;
+const exactly = (place: string) =>
+  siteCountSetting(`Exact number of control planes ${place}; -1 accepts every number.`);
 
 /** An even number of control planes tolerates no more failures than one fewer. */
 export const controlPlanesAreSplitOverSites = stackRule(
@@ -30,39 +25,26 @@ export const controlPlanesAreSplitOverSites = stackRule(
       },
     },
   },
-  (resources, { vpsControlPlanes, homeControlPlanes, minimumControlPlanes }, report) => {
-    collectUnknowns(
-      clusters(resources).map((cluster) => () => {
-        const { vps, home, all } = controlPlanesBySite(cluster);
-        const subject = cluster.name;
-        const parts = [
-          { place: "on VPS", count: vps, wanted: vpsControlPlanes, setting: "vpsControlPlanes" },
-          {
-            place: "at home",
-            count: home,
-            wanted: homeControlPlanes,
-            setting: "homeControlPlanes",
-          },
-        ];
-        for (const { place, count, wanted, setting } of parts) {
-          if (wanted === anyNumber || wanted === count) continue;
-          report({
-            subject,
-            actual: `${count} control planes ${place}`,
-            expected: String(wanted),
-            urn: cluster.urn,
-            allowedBy: { [setting]: count },
-          });
-        }
-        if (all % 2 === 0 || all < minimumControlPlanes) {
-          report({
-            subject,
-            actual: `${all} control planes in all`,
-            expected: `an odd number of at least ${minimumControlPlanes}`,
-            urn: cluster.urn,
-          });
-        }
-      }),
-    );
+  (resources, settings, report) => {
+    checkEach(clusters(resources), (cluster) => {
+      const { name: subject, urn } = cluster;
+      const { vps, home, all } = controlPlanesBySite(cluster);
+
+      const sites = [
+        { place: "on VPS", count: vps, setting: "vpsControlPlanes" },
+        { place: "at home", count: home, setting: "homeControlPlanes" },
+      ] as const;
+      for (const { place, count, setting } of sites) {
+        if (fitsCount(count, settings[setting])) continue;
+        const actual = `${count} control planes ${place}`;
+        const expected = String(settings[setting]);
+        report({ subject, actual, expected, urn, allowedBy: { [setting]: count } });
+      }
+
+      const isOdd = all % 2 === 1;
+      if (isOdd && all >= settings.minimumControlPlanes) return;
+      const expected = `an odd number of at least ${settings.minimumControlPlanes}`;
+      report({ subject, actual: `${all} control planes in all`, expected, urn });
+    });
   },
 );

@@ -28,20 +28,22 @@ export const criticalServicesStayOnVps = contentRule(
     },
   },
   (program, { coreSite, entrySite, namespaces, workloads }, report) => {
-    const siteOf = (workload: Workload): string | undefined => {
-      const placement = workload.isKnownByImage ? undefined : workload.placement;
-      if (placement === "vps") return isDriverOf(workload, "vps") ? "vps" : coreSite;
-      if (placement !== undefined) return undefined;
-      if (isNameServer(workload)) {
-        // The server without the port is the API of the zones, which the operators use.
-        return coreSite === entrySite || takesPort(program, 53)(workload) ? entrySite : coreSite;
-      }
-      return isInNamespace(workload, namespaces) ? coreSite : undefined;
+    const siteOfNameServer = (workload: Workload): string => {
+      if (coreSite === entrySite) return entrySite;
+      // The server without the port is the API of the zones, which the operators use.
+      return takesPort(program, 53)(workload) ? entrySite : coreSite;
     };
     const belongingOf = (workload: Workload): Belonging | undefined => {
-      const site = siteOf(workload);
-      if (site !== undefined) return { site };
-      return workload.placement === "vps" ? { site: coreSite, isNew: true } : undefined;
+      const { placement, isKnownByImage } = workload;
+      const isPlacedByCatalogue = placement !== undefined && !isKnownByImage;
+      if (isPlacedByCatalogue) {
+        if (placement !== "vps") return undefined;
+        return { site: isDriverOf(workload, "vps") ? "vps" : coreSite };
+      }
+      if (isNameServer(workload)) return { site: siteOfNameServer(workload) };
+      if (isInNamespace(workload, namespaces)) return { site: coreSite };
+      // Earlier releases knew no server by its image.
+      return placement === "vps" ? { site: coreSite, isNew: true } : undefined;
     };
     checkSite(program, belongingOf, workloads, report);
   },

@@ -1,9 +1,25 @@
 import { disruptionsAllowed, eachMemberGroup } from "../../read/members";
-import { releaseOf } from "../../read/releases";
+import { type Release, releaseOf } from "../../read/releases";
 import type { Workload } from "../../read/workloads";
 import { programRule } from "../../engine/rule";
-import { collectUnknowns } from "../../engine/unknown";
 import { valueAt } from "../../../config/base/values";
+
+/** Members that mariadb-operator lets a drain evict. Its default is half of them, rounded up. */
+function evictionsByOperator({ spec, replicas }: Workload): number | undefined {
+  const stated = valueAt(spec, "podDisruptionBudget");
+  const budget = stated === undefined ? { minAvailable: "50%" } : stated;
+  const maxUnavailable = valueAt(budget, "maxUnavailable");
+  const minAvailable = valueAt(budget, "minAvailable");
+  return disruptionsAllowed({ maxUnavailable, minAvailable }, replicas());
+}
+
+/** Members that the chart of OpenBao or Vault lets a drain evict. Its default is 1. */
+function evictionsByChart({ replicas }: Workload, release: Release): number | undefined {
+  const isOff = release.value("server.ha.disruptionBudget.enabled") === false;
+  const maxUnavailable = release.value("server.ha.disruptionBudget.maxUnavailable") ?? 1;
+  if (isOff) return undefined;
+  return disruptionsAllowed({ maxUnavailable, minAvailable: undefined }, replicas());
+}
 
 /** A drain evicts as many members as the budget allows. Two of three are the majority. */
 export const disruptionBudgetsKeepQuorum = programRule(
@@ -16,47 +32,16 @@ export const disruptionBudgetsKeepQuorum = programRule(
     thresholds: {},
   },
   (program, _settings, report) => {
-    const check = (
-      { subject, replicas }: Workload,
-      allowed: number | undefined,
-      urn: string,
-    ): void => {
-      // A single member has no budget, which would only block the drain.
-      if ((allowed ?? replicas()) <= 1) return;
-      const actual = `lets ${allowed ?? "any number of"} members be evicted at once`;
-      report({ subject, actual, expected: "1 at most", urn });
-    };
-    const releases = new Map(
-      program.inputs.flatMap((resource) => {
-        const release = releaseOf(resource);
-        return release === undefined ? [] : [[resource.urn, release] as const];
-      }),
-    );
-    eachMemberGroup(program, (group, _nodes, urn) => {
-      const { spec, replicas, isKnownByImage } = group;
+    const releases = new Map(program.inputs.map((resource) => [resource.urn, releaseOf(resource)]));
+    eachMemberGroup(program, (members, _nodes, urn) => {
       // The budget of a StatefulSet is an object of its own.
-      if (isKnownByImage) return;
+      if (members.isKnownByImage) return;
       const release = releases.get(urn);
-      // The operator's own budget is half of the members, rounded up; the charts' is 1.
-      const standard = { maxUnavailable: undefined, minAvailable: "50%" };
-      if (release === undefined) {
-        const budget = valueAt(spec, "podDisruptionBudget");
-        const own = {
-          maxUnavailable: valueAt(budget, "maxUnavailable"),
-          minAvailable: valueAt(budget, "minAvailable"),
-        };
-        check(group, disruptionsAllowed(budget === undefined ? standard : own, replicas()), urn);
-        return;
-      }
-      collectUnknowns([
-        () => {
-          const at = "server.ha.disruptionBudget";
-          const isOff = release.value(`${at}.enabled`) === false;
-          const own = release.value(`${at}.maxUnavailable`) ?? 1;
-          const budget = { maxUnavailable: own, minAvailable: undefined };
-          check(group, isOff ? undefined : disruptionsAllowed(budget, replicas()), urn);
-        },
-      ]);
+      const evictions = release ? evictionsByChart(members, release) : evictionsByOperator(members);
+      // A single member has no budget, which would only block the drain.
+      if ((evictions ?? members.replicas()) <= 1) return;
+      const actual = `lets ${evictions ?? "any number of"} members be evicted at once`;
+      report({ subject: members.subject, actual, expected: "1 at most", urn });
     });
   },
 );

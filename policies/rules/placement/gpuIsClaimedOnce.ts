@@ -2,7 +2,7 @@ import type { ResourceValidationArgs } from "@pulumi/policy";
 import { currentStack } from "../../engine/currentStack";
 import { nodeOf } from "../../read/ancestry";
 import { declaresPciDevice } from "../../read/pciDevices";
-import { programRule } from "../../engine/rule";
+import { type Program, programRule, type Report } from "../../engine/rule";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { collectUnknowns, unchecked } from "../../engine/unknown";
 import { elementReaders, textOrEmpty, toText, valueAt } from "../../../config/base/values";
@@ -14,12 +14,17 @@ interface Device {
   readonly cards: readonly string[];
 }
 
+const missingDomain = /^(?=[0-9a-f]{2}:[0-9a-f]{2}(?:\.|$))/;
+const pciFunction = /\.[0-7]$/;
+
 /** `01:00`, `0000:01:00` and `0000:01:00.0` are one card. */
-const addressOf = (host: unknown, address: unknown): string =>
-  `${toText(host)} ${toText(address)
+function addressOf(host: unknown, address: unknown): string {
+  const card = toText(address)
     .toLowerCase()
-    .replace(/^(?=[0-9a-f]{2}:[0-9a-f]{2}(?:\.|$))/, "0000:")
-    .replace(/\.[0-7]$/, "")}`;
+    .replace(missingDomain, "0000:")
+    .replace(pciFunction, "");
+  return `${toText(host)} ${card}`;
+}
 
 /** Hosts and addresses of a mapping. */
 function placesOf(mapping: ResourceValidationArgs): readonly string[] {
@@ -36,13 +41,15 @@ function devicesOf(
 ): readonly Device[] {
   const { props } = vm;
   return elementReaders(props["hostpcis"]).map((read) => {
-    const [device, host] = [read(), toText(props["nodeName"])];
-    const [mapping, id] = [valueAt(device, "mapping"), valueAt(device, "id")];
+    const device = read();
+    const host = toText(props["nodeName"]);
+    const mapping = valueAt(device, "mapping");
+    const id = valueAt(device, "id");
     const shown = textOrEmpty(mapping) || toText(id);
     if (valueAt(device, "mdev")) return { shown, cards: [] };
     if (!mapping) return { shown, cards: [addressOf(host, id)] };
     const cards = mappings
-      .filter((one) => one.props["name"] === mapping)
+      .filter((candidate) => candidate.props["name"] === mapping)
       .flatMap(placesOf)
       .filter((place) => place.startsWith(`${host} `));
     return { shown, cards: cards.length > 0 ? cards : [`${host} mapping ${shown}`] };
@@ -57,6 +64,84 @@ function isAddedByHand(...vms: readonly ResourceValidationArgs[]): boolean {
   return vms.every((vm) => deployed.some(({ urn }) => urn === vm.urn));
 }
 
+/** By card, the first VM that uses it. */
+type CardOwners = Map<string, ResourceValidationArgs>;
+
+/** Gives a VM a free card of the device. If none is free, returns the VM that has the first one. */
+function takeCard(
+  vm: ResourceValidationArgs,
+  { cards }: Device,
+  owners: CardOwners,
+): ResourceValidationArgs {
+  const card = cards.find((candidate) => !owners.has(candidate)) ?? cards[0];
+  if (card === undefined) return vm;
+  const owner = owners.get(card) ?? vm;
+  owners.set(card, owner);
+  return owner;
+}
+
+function checkOwner(
+  vm: ResourceValidationArgs,
+  device: Device,
+  owners: CardOwners,
+  report: Report,
+): void {
+  const owner = takeCard(vm, device, owners);
+  if (owner === vm || isAddedByHand(owner, vm)) return;
+  report({
+    subject: `VM '${vm.name}'`,
+    actual: `uses device ${device.shown}, as '${owner.name}' does`,
+    expected: "a device of its own",
+    fix: "remove it from `gpu` or `hostpcis` of one of the two VMs.",
+    urn: vm.urn,
+  });
+}
+
+const hasToolkit = ({ type, props }: ResourceValidationArgs): boolean =>
+  type === resourceType.schematic &&
+  String(props["schematic"]).includes("nvidia-container-toolkit");
+
+function checkGpuNode(
+  vm: ResourceValidationArgs,
+  device: Device,
+  { inputs }: Program,
+  report: Report,
+): void {
+  const role = nodeOf(vm)?.["role"];
+  // The device of another VM, or of a node without `gpu`, need not be a GPU.
+  if (role === undefined || !declaresPciDevice(vm)) return;
+  const about = { subject: `VM '${vm.name}'`, urn: vm.urn };
+  if (role !== "worker") {
+    const actual = `uses device ${device.shown} as ${toText(role)}`;
+    report({ ...about, actual, expected: "role worker" });
+  }
+  if (!inputs.some(hasToolkit)) {
+    const actual = `uses device ${device.shown}, and no schematic has the container toolkit`;
+    report({ ...about, actual, expected: "siderolabs/nvidia-container-toolkit-*" });
+  }
+}
+
+/** @param firstMappings by card, the name of the first mapping that leads to it */
+function checkMapping(
+  mapping: ResourceValidationArgs,
+  firstMappings: Map<string, string>,
+  report: Report,
+): void {
+  for (const place of placesOf(mapping)) {
+    const first = firstMappings.get(place);
+    if (first === undefined) {
+      firstMappings.set(place, mapping.name);
+      continue;
+    }
+    report({
+      subject: `mapping '${mapping.name}'`,
+      actual: `leads to ${place}, as '${first}' does`,
+      expected: "a device of its own",
+      urn: mapping.urn,
+    });
+  }
+}
+
 /** Only one running VM can use a GPU. A crash of the GPU can reset its VM, so it runs no etcd member. */
 export const gpuIsClaimedOnce = programRule(
   {
@@ -68,53 +153,20 @@ export const gpuIsClaimedOnce = programRule(
       "set `gpu` on one node with the role worker. Its image contains `siderolabs/nvidia-container-toolkit-*`.",
     thresholds: {},
   },
-  ({ inputs }, _settings, report) => {
-    const owners = new Map<string, ResourceValidationArgs>();
-    const mapped = new Map<string, string>();
-    const ofType = (type: string) => inputs.filter((resource) => resource.type === type);
-    const hasToolkit = (): boolean =>
-      ofType(resourceType.schematic).some(({ props }) =>
-        String(props["schematic"]).includes("nvidia-container-toolkit"),
-      );
+  (program, _settings, report) => {
+    const vms = program.inputs.filter(({ type }) => type === resourceType.homeVm);
+    const mappings = program.inputs.filter(({ type }) => type === resourceType.pciMapping);
+    const owners: CardOwners = new Map();
+    const firstMappings = new Map<string, string>();
     collectUnknowns([
-      ...ofType(resourceType.homeVm).map((vm) => () => {
-        const { name, urn } = vm;
-        const subject = `VM '${name}'`;
-        for (const { shown: device, cards } of devicesOf(vm, ofType(resourceType.pciMapping))) {
-          const card = cards.find((one) => !owners.has(one)) ?? cards[0];
-          const owner = owners.get(card ?? "") ?? vm;
-          if (card !== undefined) owners.set(card, owner);
-          if (owner !== vm && !isAddedByHand(owner, vm)) {
-            const actual = `uses device ${device}, as '${owner.name}' does`;
-            const fix = "remove it from `gpu` or `hostpcis` of one of the two VMs.";
-            report({ subject, actual, expected: "a device of its own", fix, urn });
-          }
-          const role = nodeOf(vm)?.["role"];
-          // The device of another VM, or of a node without `gpu`, need not be a GPU.
-          if (role === undefined || !declaresPciDevice(vm)) continue;
-          if (role !== "worker") {
-            const actual = `uses device ${device} as ${toText(role)}`;
-            report({ subject, actual, expected: "role worker", urn });
-          }
-          if (hasToolkit()) continue;
-          const actual = `uses device ${device}, and no schematic has the container toolkit`;
-          report({ subject, actual, expected: "siderolabs/nvidia-container-toolkit-*", urn });
+      ...vms.map((vm) => () => {
+        for (const device of devicesOf(vm, mappings)) {
+          checkOwner(vm, device, owners, report);
+          checkGpuNode(vm, device, program, report);
         }
       }),
-      ...ofType(resourceType.pciMapping).map((mapping) => () => {
-        for (const place of placesOf(mapping)) {
-          const owner = mapped.get(place);
-          if (owner === undefined) {
-            mapped.set(place, mapping.name);
-            continue;
-          }
-          report({
-            subject: `mapping '${mapping.name}'`,
-            actual: `leads to ${place}, as '${owner}' does`,
-            expected: "a device of its own",
-            urn: mapping.urn,
-          });
-        }
+      ...mappings.map((mapping) => () => {
+        checkMapping(mapping, firstMappings, report);
       }),
     ]);
   },

@@ -1,11 +1,13 @@
+import type { ResourceValidationArgs } from "@pulumi/policy";
 import { featureOf } from "../../read/ancestry";
-import { eligibleNodes, isOnGpu, nodeList } from "../../read/placement";
+import { eligibleNodes, isOnGpu, nodeList, type ProgramNode } from "../../read/placement";
 import { eachProgramWorkload } from "../../read/programWorkloads";
 import { contentRule } from "../../engine/contentRule";
 import { gpuRuntimeName } from "../../../config/model/apps/names";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { toText, valueAt } from "../../../config/base/values";
 import { someContainer, type Workload } from "../../read/workloads";
+import type { Program } from "../../engine/rule";
 
 const gpu = "nvidia.com/gpu";
 
@@ -14,6 +16,23 @@ function asksForGpu({ podSpec }: Workload): boolean {
     ["limits", "requests"].some((key) => valueAt(container, "resources", key, gpu) !== undefined),
   );
 }
+
+const hasRuntime = ({ podSpec }: Workload, name: string): boolean =>
+  valueAt(podSpec, "runtimeClassName") === name;
+
+/** Applications with `gpu` share it by a runtime class of their own. */
+const runtimesOfApps = ({ inputs }: Program): readonly string[] =>
+  inputs
+    .filter(({ type, props }) => type === resourceType.app && props["gpu"] === true)
+    .map(({ props }) => gpuRuntimeName(toText(props["app"])));
+
+/** Whether a feature declares that the workload only reads the state of the GPU. */
+function isGpuReader(workload: Workload, resource: ResourceValidationArgs): boolean {
+  const readers = featureOf(resource)?.privileges?.gpuReaders;
+  return readers?.includes(`${workload.namespace()}/${workload.name}`) === true;
+}
+
+const isHomeGpuNode = (node: ProgramNode): boolean => isOnGpu(node) && node.site === "home";
 
 /**
  * A pod with a GPU request waits on other nodes forever. A pod with the NVIDIA runtime and without a
@@ -30,26 +49,21 @@ export const gpuPodsRunOnGpuNodes = contentRule(
     thresholds: {},
   },
   (program, _settings, report) => {
-    const runtimesOfApps = program.inputs
-      .filter(({ type, props }) => type === resourceType.app && props["gpu"] === true)
-      .map(({ props }) => gpuRuntimeName(toText(props["app"])));
-    eachProgramWorkload(program, (workload, nodes, urn) => {
+    const sharingRuntimes = runtimesOfApps(program);
+    eachProgramWorkload(program, (workload, nodes, urn, resource) => {
       const { subject, placement, podSpec } = workload;
       // The device plugin requests no GPU.
       if (placement === "gpu") return;
       const isAsking = asksForGpu(workload);
-      if (!isAsking && valueAt(podSpec, "runtimeClassName") === "nvidia") {
-        const resource = program.inputs.find((one) => one.urn === urn);
-        const readers = resource && featureOf(resource)?.privileges?.gpuReaders;
-        if (readers?.includes(`${workload.namespace()}/${workload.name}`)) return;
+      if (!isAsking && hasRuntime(workload, "nvidia")) {
+        if (isGpuReader(workload, resource)) return;
         const actual = "uses the NVIDIA runtime without a GPU request";
         report({ subject, actual, expected: `a limit of ${gpu}`, urn });
       }
-      const isSharing = runtimesOfApps.some((one) => one === valueAt(podSpec, "runtimeClassName"));
+      const isSharing = sharingRuntimes.some((name) => hasRuntime(workload, name));
       if (!isAsking && !isSharing) return;
       const eligible = eligibleNodes(podSpec, nodes);
-      const isRight = eligible.every((node) => isOnGpu(node) && node.site === "home");
-      if (isRight && eligible.length > 0) return;
+      if (eligible.length > 0 && eligible.every(isHomeGpuNode)) return;
       const actual = `may run on ${nodeList(eligible)}`;
       report({ subject, actual, expected: "GPU nodes at home only", urn });
     });

@@ -13,6 +13,20 @@ import {
 import { siteSetting } from "../../engine/siteSetting";
 import { volumesOf } from "../../read/volumes/workloadVolumes";
 import type { Workload } from "../../read/workloads";
+import type { Program } from "../../engine/rule";
+
+/** The data of a workload in Hetzner volumes, and in local volumes that can be on a VPS. */
+function gibOnVps(workload: Workload, resource: ResourceValidationArgs, program: Program): number {
+  const countsLocalVolumes = (): boolean => {
+    // The local volumes of the platform are those of a quorum.
+    if (isOfPlatform(resource)) return false;
+    return possibleNodes(workload, program).some(({ site }) => site === "vps");
+  };
+  const onVps = volumesOf(workload, program.inputs).filter(
+    ({ place }) => place === "vps" || (place === "node" && countsLocalVolumes()),
+  );
+  return sum(onVps.map(({ gib }) => gib()));
+}
 
 /** Storage on a VPS is small, and Hetzner volumes cost every month. */
 export const heavyServicesStayAtHome = contentRule(
@@ -36,15 +50,6 @@ export const heavyServicesStayAtHome = contentRule(
   },
   (program, { bulkSite, namespaces, maximumVpsGib, workloads }, report) => {
     if (bulkSite !== "home") return;
-    const gibOnVps = (workload: Workload, resource: ResourceValidationArgs): number => {
-      const volumes = volumesOf(workload, program.inputs);
-      // The local volumes of the platform are those of a quorum.
-      const isOnVps = (): boolean =>
-        !isOfPlatform(resource) &&
-        possibleNodes(workload, program).some(({ site }) => site === "vps");
-      const own = volumes.filter(({ place }) => place === "vps" || (place === "node" && isOnVps()));
-      return sum(own.map(({ gib }) => gib()));
-    };
     const belongingOf = (
       workload: Workload,
       resource: ResourceValidationArgs,
@@ -53,10 +58,11 @@ export const heavyServicesStayAtHome = contentRule(
       const isFree = placement === undefined || isKnownByImage === true;
       if (isFree && isInNamespace(workload, namespaces)) return { site: "home" };
       if (placement === "home") return { site: "home", isNew: isKnownByImage };
-      // Other rules keep these at the core site, and a job only visits the data of another workload.
-      if (placement === "vps" || placement === "members" || workload.kind.endsWith("Job"))
-        return undefined;
-      const gib = gibOnVps(workload, resource);
+      // Other rules keep these at the core site.
+      if (placement === "vps" || placement === "members") return undefined;
+      // A job only visits the data of another workload.
+      if (workload.kind.endsWith("Job")) return undefined;
+      const gib = gibOnVps(workload, resource, program);
       if (gib <= maximumVpsGib) return undefined;
       const allowedBy = { maximumVpsGib: Math.ceil(gib) };
       const reason = `has ${Number(gib.toFixed(1))} GiB on a VPS`;

@@ -2,7 +2,7 @@ import { majorityOf } from "../../../config/model/nodes/topology";
 import { clusters, controlPlanesBySite } from "../../read/clusterNodes";
 import { stackRule } from "../../engine/rule";
 import { atSite, coreSetting } from "../../engine/siteSetting";
-import { collectUnknowns } from "../../engine/unknown";
+import { checkEach } from "../../engine/unknown";
 
 /** Without a majority of the etcd members, the Kubernetes API stops. */
 export const losingHomeLeavesQuorum = stackRule(
@@ -24,21 +24,18 @@ export const losingHomeLeavesQuorum = stackRule(
     },
   },
   (resources, { coreSite, spareVpsMembers }, report) => {
-    collectUnknowns(
-      clusters(resources).map((cluster) => () => {
-        const { vps, home, all } = controlPlanesBySite(cluster);
-        const members = coreSite === "vps" ? vps : home;
-        const needed = majorityOf(all) + spareVpsMembers;
-        if (members < needed) {
-          report({
-            subject: cluster.name,
-            actual: `${members} of ${all} etcd members are ${atSite(coreSite)}`,
-            expected: `at least ${needed} there`,
-            fix: `move control planes to site ${coreSite} in \`hybrid:nodes\` until they are more than half of all.`,
-            urn: cluster.urn,
-          });
-        }
-      }),
-    );
+    checkEach(clusters(resources), (cluster) => {
+      const { vps, home, all } = controlPlanesBySite(cluster);
+      const members = coreSite === "vps" ? vps : home;
+      const needed = majorityOf(all) + spareVpsMembers;
+      if (members >= needed) return;
+      report({
+        subject: cluster.name,
+        actual: `${members} of ${all} etcd members are ${atSite(coreSite)}`,
+        expected: `at least ${needed} there`,
+        fix: `move control planes to site ${coreSite} in \`hybrid:nodes\` until they are more than half of all.`,
+        urn: cluster.urn,
+      });
+    });
   },
 );

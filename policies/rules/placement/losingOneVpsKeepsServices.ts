@@ -1,12 +1,11 @@
-import { eligibleNodes, type ProgramNode, programNodes } from "../../read/placement";
+import { createsNodes, eligibleNodes, type ProgramNode, programNodes } from "../../read/placement";
 import { eachProgramWorkload } from "../../read/programWorkloads";
 import { releaseOf } from "../../read/releases";
 import { type Program, programRule } from "../../engine/rule";
 import { entrySetting } from "../../engine/siteSetting";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { collectUnknowns } from "../../engine/unknown";
 import { isRecord } from "../../../config/base/values";
 import { takesPort } from "../../engine/sitePlacement";
+import { checkEach } from "../../engine/unknown";
 
 const minimum = (what: string) =>
   ({
@@ -16,7 +15,7 @@ const minimum = (what: string) =>
     description: `Fewest nodes of that site with ${what}. It is 1 if \`hybrid:nodes\` allows no more.`,
   }) as const;
 
-/** Nodes of a site with a name server. */
+/** Nodes of a site with a name server; undefined without a name server. */
 function nameServerNodes(
   program: Program,
   entrySite: string,
@@ -67,34 +66,37 @@ export const losingOneVpsKeepsServices = programRule(
       dnsPort: {
         type: "integer",
         minimum: 1,
-        maximum: 65_535,
+        maximum: 65535,
         default: 53,
         description: "Port of their node by which name servers are known.",
       },
     },
   },
   (program, { entrySite, minimumNodes, minimumNameServers, dnsPort }, report) => {
-    if (!program.inputs.some(({ type }) => type === resourceType.talosNode)) return;
+    if (!createsNodes(program.inputs)) return;
     const nodes = programNodes(program.inputs);
-    const check = (subject: string, count: number | undefined, least = minimumNodes): void => {
-      if (count === undefined || count >= least) return;
+    const services = [
+      {
+        subject: "cluster",
+        countNodes: () => nodes.filter(({ site }) => site === entrySite).length,
+        fewest: minimumNodes,
+      },
+      {
+        subject: "gateway",
+        countNodes: () => gatewayNodes(program, entrySite, nodes),
+        fewest: minimumNodes,
+      },
+      {
+        subject: "authoritative DNS",
+        countNodes: () => nameServerNodes(program, entrySite, dnsPort)?.size,
+        fewest: minimumNameServers,
+      },
+    ];
+    checkEach(services, ({ subject, countNodes, fewest }) => {
+      const count = countNodes();
+      if (count === undefined || count >= fewest) return;
       const actual = `runs on ${count} ${entrySite === "vps" ? "VPS" : "home nodes"}`;
-      report({ subject, actual, expected: `${least} or more` });
-    };
-    collectUnknowns([
-      () => {
-        check("cluster", nodes.filter(({ site }) => site === entrySite).length);
-      },
-      () => {
-        check("gateway", gatewayNodes(program, entrySite, nodes));
-      },
-      () => {
-        check(
-          "authoritative DNS",
-          nameServerNodes(program, entrySite, dnsPort)?.size,
-          minimumNameServers,
-        );
-      },
-    ]);
+      report({ subject, actual, expected: `${fewest} or more` });
+    });
   },
 );

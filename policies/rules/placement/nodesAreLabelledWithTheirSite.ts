@@ -1,10 +1,32 @@
-import { programMachines } from "../../read/programMachines";
-import { programRule } from "../../engine/rule";
-import { collectUnknowns } from "../../engine/unknown";
+import { type NodeMachine, programMachines } from "../../read/programMachines";
+import { programRule, type Report } from "../../engine/rule";
 import { formatJson } from "../../../config/base/values";
+import { checkEach } from "../../engine/unknown";
 
-const labels = ["machine", "nodeLabels"] as const;
-const instanceTypes: Readonly<Record<string, string>> = { vps: "vps", home: "proxmox-vm" };
+/** By site. The first one is named in messages. */
+const instanceTypes = new Map([
+  ["vps", ["vps"]],
+  ["home", ["proxmox-vm", "machine"]],
+]);
+
+function checkLabels({ subject, urn, site, setting }: NodeMachine, report: Report): void {
+  const labelOf = (key: string): unknown => setting(undefined, "machine", "nodeLabels", key);
+  const expect = (key: string, expected: string, isRight: (value: string) => boolean): void => {
+    const value = labelOf(key);
+    if (typeof value === "string" && isRight(value)) return;
+    report({ subject, actual: `label ${key} is ${formatJson(value)}`, expected, urn });
+  };
+
+  const sites = site === undefined ? [...instanceTypes.keys()] : [site];
+  expect("hybrid.cluster/site", sites.join(" or "), (value) => sites.includes(value));
+  expect("topology.kubernetes.io/region", "a region", (value) => value !== "");
+  expect("topology.kubernetes.io/zone", "a zone", (value) => value !== "");
+
+  const types = instanceTypes.get(site ?? String(labelOf("hybrid.cluster/site"))) ?? [];
+  const [usualType] = types;
+  if (usualType === undefined) return;
+  expect("node.kubernetes.io/instance-type", usualType, (value) => types.includes(value));
+}
 
 /**
  * Placement uses the site label. The storage drivers use region and zone, and at home the zone is the
@@ -20,25 +42,8 @@ export const nodesAreLabelledWithTheirSite = programRule(
     thresholds: {},
   },
   (program, _settings, report) => {
-    collectUnknowns(
-      programMachines(program).map(({ subject, urn, site, setting }) => () => {
-        const of = (key: string): unknown => setting(undefined, ...labels, key);
-        const expect = (key: string, expected: string, isRight: (value: string) => boolean) => {
-          const value = of(key);
-          if (typeof value === "string" && isRight(value)) return;
-          report({ subject, actual: `label ${key} is ${formatJson(value)}`, expected, urn });
-        };
-        const labelled = String(of("hybrid.cluster/site"));
-        const kind = instanceTypes[site ?? labelled];
-        expect("hybrid.cluster/site", site ?? "vps or home", (value) =>
-          site === undefined ? Object.hasOwn(instanceTypes, value) : value === site,
-        );
-        expect("topology.kubernetes.io/region", "a region", (value) => value !== "");
-        expect("topology.kubernetes.io/zone", "a zone", (value) => value !== "");
-        if (kind === undefined) return;
-        const kinds = kind === "vps" ? [kind] : [kind, "machine"];
-        expect("node.kubernetes.io/instance-type", kind, (value) => kinds.includes(value));
-      }),
-    );
+    checkEach(programMachines(program), (machine) => {
+      checkLabels(machine, report);
+    });
   },
 );

@@ -3,64 +3,90 @@ import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { textOrEmpty, valueAt } from "../../../config/base/values";
 import { shownResource } from "../../engine/namedResource";
 import { contentRule } from "../../engine/contentRule";
-import { collectUnknowns } from "../../engine/unknown";
 import { isNodeMachine, isOfHybrid } from "../../read/ancestry";
 import { insideOf } from "../../read/contents/inside";
 import { eachObject, type KubernetesObject } from "../../read/kubernetesObjects";
 import { type Release, releaseOf } from "../../read/releases";
 import { patchedPath, unreadInObject, unreadInResource } from "../../read/unreadSources";
 import { manifestWorkloads, mariaDbJobs } from "../../read/workloads";
+import { checkEach } from "../../engine/unknown";
+
+const mutatingKinds = [
+  "MutatingWebhookConfiguration",
+  "MutatingAdmissionPolicy",
+  "Binding",
+  "LimitRange",
+];
+/** The API groups of the operators that create pods. */
+const operatorGroup = /mariadb|cnpg|knative|crossplane/;
+/** The resource types of servers and VMs, also those that no rule reads. */
+const machineType = /^(hcloud:index\/server:|proxmoxve:(index|cloned)\/vm)/;
+/** The fields of a machine config that add or move pods. */
+const unreadMachineFields = [
+  "machine.pods",
+  "machine.nodeTaints",
+  "cluster.scheduler.config",
+  "machine.kubelet.extraArgs.register-with-taints",
+];
+
+function changesOtherPods({ kind, group, object }: KubernetesObject): boolean {
+  if (mutatingKinds.includes(kind) || group === "mutations.gatekeeper.sh") return true;
+  return kind === "RuntimeClass" && valueAt(object, "scheduling") !== undefined;
+}
+
+function patchesPods(manifest: KubernetesObject): boolean {
+  const { group, object, isPatch } = manifest;
+  if (!isPatch || valueAt(object, "spec") === undefined) return false;
+  return manifestWorkloads(manifest).length > 0 || operatorGroup.test(group);
+}
 
 /** Why an object of the owner can move pods. */
-function changeBy(one: KubernetesObject): string | undefined {
-  const { kind, group, object, isPatch } = one;
+function changeBy(manifest: KubernetesObject): string | undefined {
+  const { kind, group } = manifest;
+  const isMariaDbJob = group === "k8s.mariadb.com" && mariaDbJobs.includes(kind);
   if (kind === "Node") return "it changes the labels or taints of a node";
-  const isMutating =
-    /^(Mutating(WebhookConfiguration|AdmissionPolicy)|Binding|LimitRange)$/.test(kind) ||
-    group === "mutations.gatekeeper.sh" ||
-    (kind === "RuntimeClass" && valueAt(object, "scheduling") !== undefined);
-  if (isMutating) return "it can change the pods of other resources";
-  if (group === "k8s.mariadb.com" && mariaDbJobs.includes(kind))
-    return "its operator places the job";
-  if (!isPatch || valueAt(object, "spec") === undefined) return undefined;
-  const hasPods =
-    manifestWorkloads(one).length > 0 || /mariadb|cnpg|knative|crossplane/.test(group);
-  return hasPods ? "the rules read a patch without its target" : undefined;
+  if (changesOtherPods(manifest)) return "it can change the pods of other resources";
+  if (isMariaDbJob) return "its operator places the job";
+  if (patchesPods(manifest)) return "the rules read a patch without its target";
+  return undefined;
 }
 
 /** The rules read the first node selector of a workload, and some charts merge the others into it. */
 function secondSelector(release: Release | undefined): string | undefined {
-  const [path] = (release?.chart?.workloads ?? []).flatMap(({ placementPaths }) =>
+  if (release?.chart === undefined) return undefined;
+  const [path] = release.chart.workloads.flatMap(({ placementPaths }) =>
     placementPaths
-      .map((at) => [at, "nodeSelector"].filter(Boolean).join("."))
-      .filter((one) => release?.value(one) !== undefined)
+      .map((parent) => [parent, "nodeSelector"].filter(Boolean).join("."))
+      .filter((selectorPath) => release.value(selectorPath) !== undefined)
       .slice(1),
   );
   return path && `its chart can add values.${path} to another node selector`;
 }
 
+const outsideOfTalosNode = "it configures a node outside of TalosNode";
+
+/** Why a machine config, a server or a VM can add or change a node. */
 function changeOfMachine(resource: ResourceValidationArgs): string | undefined {
   const { type, props } = resource;
-  const isConfig = type === resourceType.configurationApply;
-  if (!isConfig && !/^(hcloud:index\/server:|proxmoxve:(index|cloned)\/vm)/.test(type))
-    return undefined;
-  if (isNodeMachine(resource)) {
-    const ofKubelet = "machine.kubelet.extraArgs.register-with-taints";
-    const path = isConfig
-      ? patchedPath(
-          resource,
-          "machine.pods",
-          "machine.nodeTaints",
-          "cluster.scheduler.config",
-          ofKubelet,
-        )
-      : undefined;
+  if (type === resourceType.configurationApply) {
+    if (!isNodeMachine(resource)) return outsideOfTalosNode;
+    const path = patchedPath(resource, ...unreadMachineFields);
     return path && `no rule reads its ${path}`;
   }
-  if (isConfig || textOrEmpty(props["userData"]).includes("v1alpha1"))
-    return "it configures a node outside of TalosNode";
+  if (!machineType.test(type) || isNodeMachine(resource)) return undefined;
+  const bootsWithMachineConfig = textOrEmpty(props["userData"]).includes("v1alpha1");
+  if (bootsWithMachineConfig) return outsideOfTalosNode;
   const isRead = type === resourceType.server || type === resourceType.homeVm;
   return isRead ? undefined : "no rule reads this type of VM";
+}
+
+function unreadObject(
+  manifest: KubernetesObject,
+  resource: ResourceValidationArgs,
+): string | undefined {
+  const reason = unreadInObject(manifest);
+  if (reason !== undefined || isOfHybrid(resource)) return reason;
+  return changeBy(manifest);
 }
 
 /** A pod or a node that no rule has read must not pass for a checked one. */
@@ -75,32 +101,25 @@ export const placementIsChecked = contentRule(
     thresholds: {},
   },
   ({ inputs }, _settings, report) => {
-    collectUnknowns(
-      inputs.map((resource) => () => {
-        const name = (subject: () => string, reason: string | undefined): void => {
-          if (reason === undefined) return;
-          const actual = `is unchecked, because ${reason}`;
-          report({
-            subject: subject(),
-            actual,
-            expected: "known pods and nodes",
-            urn: resource.urn,
-          });
-        };
-        const release = releaseOf(resource);
-        // `charts-are-known` names it.
-        if (release !== undefined && release.chart === undefined) return;
-        name(
-          () => (insideOf(resource) ?? release)?.subject ?? shownResource(resource),
-          unreadInResource(resource) ?? secondSelector(release) ?? changeOfMachine(resource),
-        );
-        eachObject(resource, (one) => {
-          name(
-            () => one.subject,
-            unreadInObject(one) ?? (isOfHybrid(resource) ? undefined : changeBy(one)),
-          );
-        });
-      }),
-    );
+    checkEach(inputs, (resource) => {
+      const reportUnchecked = (subject: string, reason: string): void => {
+        const actual = `is unchecked, because ${reason}`;
+        report({ subject, actual, expected: "known pods and nodes", urn: resource.urn });
+      };
+      const release = releaseOf(resource);
+      // `charts-are-known` names it.
+      if (release !== undefined && release.chart === undefined) return;
+
+      const reason =
+        unreadInResource(resource) ?? secondSelector(release) ?? changeOfMachine(resource);
+      if (reason !== undefined) {
+        const subject = (insideOf(resource) ?? release)?.subject ?? shownResource(resource);
+        reportUnchecked(subject, reason);
+      }
+      eachObject(resource, (manifest) => {
+        const objectReason = unreadObject(manifest, resource);
+        if (objectReason !== undefined) reportUnchecked(manifest.subject, objectReason);
+      });
+    });
   },
 );

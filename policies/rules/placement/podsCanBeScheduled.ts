@@ -1,11 +1,10 @@
-import { eligibleNodes, nodeList } from "../../read/placement";
+import { createsNodes, eligibleNodes, nodeList } from "../../read/placement";
 import { hasOtherScheduler, usableNodes } from "../../read/podGroups";
 import { isKeptApart } from "../../read/podSelectors";
 import { mountedClaims } from "../../read/programClaims";
 import { eachProgramWorkload } from "../../read/programWorkloads";
 import { contentRule } from "../../engine/contentRule";
 import type { Program, Report } from "../../engine/rule";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { isRecord, formatJson, valueAt } from "../../../config/base/values";
 import type { Workload } from "../../read/workloads";
 
@@ -40,6 +39,36 @@ function checkNodeName(workload: Workload, { inputs }: Program, urn: string, rep
   });
 }
 
+/** The labels that a `NodePatch` adds. `placement-is-checked` names these patches. */
+const patchedNodeLabels = ({ inputs }: Program): readonly string[] =>
+  inputs
+    .filter(({ type }) => type === "kubernetes:core/v1:NodePatch")
+    .flatMap(({ props }) => Object.keys(valueAt(props, "metadata", "labels") ?? {}));
+
+function selectsByLabel({ podSpec }: Workload, label: string): boolean {
+  const selectors = [
+    valueAt(podSpec, "nodeSelector"),
+    valueAt(podSpec, "affinity", "nodeAffinity"),
+  ];
+  return formatJson(selectors).includes(JSON.stringify(label));
+}
+
+function needsNodePerReplica(workload: Workload): boolean {
+  // A separate rule checks databases that need a quorum.
+  if (workload.placement === "members" || !isKeptApart(workload)) return false;
+  if (workload.kind !== "Cluster") return true;
+  // Earlier releases deployed any `additionalPodAntiAffinity`, so it only gets the advisory.
+  return valueAt(workload.spec, "affinity", "podAntiAffinityType") === "required";
+}
+
+function checkReplicas(workload: Workload, nodeCount: number, urn: string, report: Report): void {
+  if (!needsNodePerReplica(workload)) return;
+  const replicas = workload.replicas();
+  if (replicas <= nodeCount) return;
+  const actual = `has ${replicas} replicas that never share a node, and ${nodeCount} nodes`;
+  report({ subject: workload.subject, actual, expected: `${nodeCount} replicas at most`, urn });
+}
+
 /** A pod without a node stays pending, and `pulumi up` fails after minutes. */
 export const podsCanBeScheduled = contentRule(
   {
@@ -50,23 +79,15 @@ export const podsCanBeScheduled = contentRule(
     thresholds: {},
   },
   (program, _settings, report) => {
-    if (!program.inputs.some(({ type }) => type === resourceType.talosNode)) return;
-    // `placement-is-checked` names these patches.
-    const patchedLabels = program.inputs
-      .filter(({ type }) => type === "kubernetes:core/v1:NodePatch")
-      .flatMap(({ props }) => Object.keys(valueAt(props, "metadata", "labels") ?? {}));
+    if (!createsNodes(program.inputs)) return;
+    const patchedLabels = patchedNodeLabels(program);
     eachProgramWorkload(program, (workload, nodes, urn) => {
       const { subject, kind, podSpec, keyOf } = workload;
       // A DaemonSet runs on as many nodes as match, which may be none.
       if (kind === "DaemonSet") return;
       const matching = eligibleNodes(podSpec, nodes);
       const { key, text } = placementOf(workload);
-      const selectors = (): string =>
-        formatJson([
-          valueAt(podSpec, "nodeSelector"),
-          valueAt(podSpec, "affinity", "nodeAffinity"),
-        ]);
-      if (patchedLabels.some((label) => selectors().includes(JSON.stringify(label)))) return;
+      if (patchedLabels.some((label) => selectsByLabel(workload, label))) return;
       if (matching.length === 0) {
         const fix = `change ${key}; the nodes are ${nodeList(nodes)}.`;
         report({ subject, actual: `${text} matches no node`, expected: "a node", fix, urn });
@@ -82,15 +103,7 @@ export const podsCanBeScheduled = contentRule(
         report({ subject, actual, expected: "a node without taints", fix, urn });
         return;
       }
-      // A separate rule checks databases that need a quorum.
-      if (workload.placement === "members" || !isKeptApart(workload)) return;
-      // Earlier releases deployed any `additionalPodAntiAffinity`, so it only gets the advisory.
-      const type = (): unknown => valueAt(workload.spec, "affinity", "podAntiAffinityType");
-      if (kind === "Cluster" && type() !== "required") return;
-      const replicas = workload.replicas();
-      if (replicas <= usable.length) return;
-      const actual = `has ${replicas} replicas that never share a node, and ${usable.length} nodes`;
-      report({ subject, actual, expected: `${usable.length} replicas at most`, urn });
+      checkReplicas(workload, usable.length, urn, report);
     });
   },
 );

@@ -18,10 +18,12 @@ export const quorumMembersAreKeptApart = contentRule(
     eachMemberGroup(program, (members, _nodes, urn) => {
       const { subject, chart, podSpec } = members;
       // The charts have this anti-affinity, unless the values replace it.
-      const isCharts = chart !== undefined && valueAt(podSpec, "affinity") === undefined;
+      const hasChartDefault = chart !== undefined && valueAt(podSpec, "affinity") === undefined;
       const terms = antiAffinityTerms(members, hostLabel);
       // `pods-fit-their-nodes` names a term that may select other pods than the members.
-      if (isCharts || terms.some((term) => termSelects(term, members, members) !== false)) return;
+      const maySelectMembers = (term: unknown): boolean =>
+        termSelects(term, members, members) !== false;
+      if (hasChartDefault || terms.some(maySelectMembers)) return;
       const finding = { subject, expected: "required anti-affinity by host name", urn };
       if (terms.length === 0) {
         report({ ...finding, actual: "members may share a node", isNew: members.isKnownByImage });

@@ -1,7 +1,6 @@
 import { eachMemberGroup } from "../../read/members";
-import { eligibleNodes, nodeList, toleratedNodes } from "../../read/placement";
+import { createsNodes, eligibleNodes, nodeList, toleratedNodes } from "../../read/placement";
 import { contentRule } from "../../engine/contentRule";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 
 /**
  * An even number of members tolerates no more failures than one fewer. Members never share a node, so
@@ -25,7 +24,7 @@ export const quorumMembersAreOdd = contentRule(
     },
   },
   (program, { minimumMembers }, report) => {
-    const hasNodes = program.inputs.some(({ type }) => type === resourceType.talosNode);
+    const hasNodes = createsNodes(program.inputs);
     eachMemberGroup(program, (group, nodes, urn) => {
       const { subject, podSpec, isKnownByImage: isNew } = group;
       const members = group.replicas();

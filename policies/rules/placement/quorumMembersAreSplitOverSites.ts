@@ -1,16 +1,46 @@
 import { majorityOf } from "../../../config/model/nodes/topology";
 import { eachMemberGroup, eligibleBySite } from "../../read/members";
 import { contentRule } from "../../engine/contentRule";
-import { atSite, coreSetting, otherSite } from "../../engine/siteSetting";
+import {
+  anyCount,
+  atSite,
+  coreSetting,
+  fitsCount,
+  otherSite,
+  siteCountSetting,
+} from "../../engine/siteSetting";
 
-const anyNumber = -1;
-const exactly = (what: string) =>
-  ({
-    type: "integer",
-    minimum: anyNumber,
-    default: anyNumber,
-    description: `Exact number of nodes ${what} that members may run on; -1 accepts every safe number.`,
-  }) as const;
+const exactly = (place: string) =>
+  siteCountSetting(
+    `Exact number of nodes ${place} that members may run on; -1 accepts every safe number.`,
+  );
+
+/** Numbers of nodes. */
+interface Split {
+  readonly vps: number;
+  readonly home: number;
+}
+
+const shownCount = (count: number): string => (count === anyCount ? "any" : String(count));
+
+/** The numbers that the settings state; undefined if the split has them. */
+function missedNumbers(split: Split, stated: Split): string | undefined {
+  if (fitsCount(split.vps, stated.vps) && fitsCount(split.home, stated.home)) return undefined;
+  return `${shownCount(stated.vps)} on VPS and ${shownCount(stated.home)} at home`;
+}
+
+/** The numbers that keep a majority at the core site; undefined if the split has them. */
+function missedMajority(
+  { vps, home }: Split,
+  members: number,
+  coreSite: string,
+): string | undefined {
+  const majority = majorityOf(members);
+  const minority = members - majority;
+  const [atCore, elsewhere] = coreSite === "vps" ? [vps, home] : [home, vps];
+  if (atCore >= majority && elsewhere <= minority) return undefined;
+  return `at least ${majority} ${atSite(coreSite)} and at most ${minority} ${atSite(otherSite(coreSite))}`;
+}
 
 /**
  * The database outlasts the other site only if a majority of its members is at the core site. A local
@@ -30,27 +60,15 @@ export const quorumMembersAreSplitOverSites = contentRule(
     },
   },
   (program, { coreSite, vpsMembers, homeMembers }, report) => {
+    const isStated = vpsMembers !== anyCount || homeMembers !== anyCount;
     eachMemberGroup(program, (group, nodes, urn) => {
-      const { vps, home } = eligibleBySite(group, nodes, program);
-      const { subject, isKnownByImage: isNew } = group;
-      const actual = `may run on ${vps} nodes on VPS and ${home} at home`;
-      if (vpsMembers !== anyNumber || homeMembers !== anyNumber) {
-        const isRight =
-          (vpsMembers === anyNumber || vps === vpsMembers) &&
-          (homeMembers === anyNumber || home === homeMembers);
-        if (isRight) return;
-        const shown = (count: number): string => (count === anyNumber ? "any" : String(count));
-        const expected = `${shown(vpsMembers)} on VPS and ${shown(homeMembers)} at home`;
-        report({ subject, actual, expected, urn, isNew });
-        return;
-      }
-      const members = group.replicas();
-      const majority = majorityOf(members);
-      const minority = members - majority;
-      const [atCore, elsewhere] = coreSite === "vps" ? [vps, home] : [home, vps];
-      if (atCore >= majority && elsewhere <= minority) return;
-      const expected = `at least ${majority} ${atSite(coreSite)} and at most ${minority} ${atSite(otherSite(coreSite))}`;
-      report({ subject, actual, expected, urn, isNew });
+      const split = eligibleBySite(group, nodes, program);
+      const expected = isStated
+        ? missedNumbers(split, { vps: vpsMembers, home: homeMembers })
+        : missedMajority(split, group.replicas(), coreSite);
+      if (expected === undefined) return;
+      const actual = `may run on ${split.vps} nodes on VPS and ${split.home} at home`;
+      report({ subject: group.subject, actual, expected, urn, isNew: group.isKnownByImage });
     });
   },
 );

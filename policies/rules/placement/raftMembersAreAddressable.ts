@@ -1,7 +1,38 @@
-import { resourceRule } from "../../engine/rule";
-import { collectUnknowns } from "../../engine/unknown";
+import { type Report, resourceRule } from "../../engine/rule";
 import { formatJson } from "../../../config/base/values";
 import { vaultRelease } from "../../read/vaultCharts";
+import { checkEach } from "../../engine/unknown";
+import type { Release } from "../../read/releases";
+
+/** The pod's name as a label of a host name. */
+const podNameInAddress = /\$\((?:BAO|VAULT)_K8S_POD_NAME\)\./;
+
+function checkVolume({ subject, value }: Release, report: Report): void {
+  if (value("server.dataStorage.enabled") !== false) return;
+  report({ subject, actual: "members have no volume", expected: "one for each" });
+}
+
+function checkAddress({ subject, value }: Release, report: Report): void {
+  const address = value("server.ha.apiAddr");
+  if (podNameInAddress.test(String(address))) return;
+  const actual = `server.ha.apiAddr is ${formatJson(address)}`;
+  report({ subject, actual, expected: "the pod's own stable name" });
+}
+
+function checkNodeId({ subject, value }: Release, report: Report): void {
+  const setsNodeId = value("server.ha.raft.setNodeId");
+  if (setsNodeId === true) return;
+  const actual = `server.ha.raft.setNodeId is ${formatJson(setsNodeId)}`;
+  report({ subject, actual, expected: "true" });
+}
+
+function checkParallelStart({ subject, value, chartName }: Release, report: Report): void {
+  const policy = value("server.podManagementPolicy");
+  // Vault's chart starts its members in parallel, and has no key for it.
+  if (chartName === "vault" || policy === "Parallel") return;
+  const actual = `server.podManagementPolicy is ${formatJson(policy)}`;
+  report({ subject, actual, expected: "Parallel" });
+}
 
 /** The address of a pod changes with every restart, and then the other members do not find it. */
 export const raftMembersAreAddressable = resourceRule(
@@ -16,31 +47,8 @@ export const raftMembersAreAddressable = resourceRule(
   (resource, _settings, report) => {
     const release = vaultRelease(resource);
     if (release?.value("server.ha.raft.enabled") !== true) return;
-    const { subject, chartName } = release;
-    collectUnknowns([
-      () => {
-        if (release.value("server.dataStorage.enabled") !== false) return;
-        report({ subject, actual: "members have no volume", expected: "one for each" });
-      },
-      () => {
-        const address = release.value("server.ha.apiAddr");
-        if (/\$\((?:BAO|VAULT)_K8S_POD_NAME\)\./.test(String(address))) return;
-        const actual = `server.ha.apiAddr is ${formatJson(address)}`;
-        report({ subject, actual, expected: "the pod's own stable name" });
-      },
-      () => {
-        const isNamed = release.value("server.ha.raft.setNodeId");
-        if (isNamed === true) return;
-        const actual = `server.ha.raft.setNodeId is ${formatJson(isNamed)}`;
-        report({ subject, actual, expected: "true" });
-      },
-      () => {
-        // Vault's chart starts its members in parallel, and has no key for it.
-        const policy = release.value("server.podManagementPolicy");
-        if (chartName === "vault" || policy === "Parallel") return;
-        const actual = `server.podManagementPolicy is ${formatJson(policy)}`;
-        report({ subject, actual, expected: "Parallel" });
-      },
-    ]);
+    checkEach([checkVolume, checkAddress, checkNodeId, checkParallelStart], (check) => {
+      check(release, report);
+    });
   },
 );

@@ -1,7 +1,14 @@
-import { prefersSite } from "../../read/placement";
+import { prefersSite, required } from "../../read/placement";
 import { objectRule } from "../../engine/contentRule";
 import { isRecord, valueAt } from "../../../config/base/values";
 import { eachWorkload } from "../../read/workloads";
+
+function requiresNodes(podSpec: unknown): boolean {
+  const selector = valueAt(podSpec, "nodeSelector");
+  const hasSelector = isRecord(selector) && Object.keys(selector).length > 0;
+  const hasAffinity = valueAt(podSpec, "affinity", "nodeAffinity", required) !== undefined;
+  return hasSelector || hasAffinity;
+}
 
 /** The scheduler ignores a preference when the preferred nodes are full, and never moves the pod back. */
 export const sitesAreRequiredNotPreferred = objectRule(
@@ -16,16 +23,7 @@ export const sitesAreRequiredNotPreferred = objectRule(
   },
   (resource, _settings, report) => {
     eachWorkload(resource, ({ subject, podSpec }) => {
-      if (!prefersSite(podSpec)) return;
-      const selector = valueAt(podSpec, "nodeSelector");
-      const isSelected = isRecord(selector) && Object.keys(selector).length > 0;
-      const required = valueAt(
-        podSpec,
-        "affinity",
-        "nodeAffinity",
-        "requiredDuringSchedulingIgnoredDuringExecution",
-      );
-      if (isSelected || required !== undefined) return;
+      if (!prefersSite(podSpec) || requiresNodes(podSpec)) return;
       report({ subject, actual: "only prefers a site", expected: "required placement" });
     });
   },

@@ -29,7 +29,9 @@ export const chartsAreKnown = contentRule(
         urn: resource.urn,
       });
     }
-    for (const { type, name, urn, props } of resources.filter((one) => bundle.test(one.type))) {
+    for (const { type, name, urn, props } of resources.filter((resource) =>
+      bundle.test(resource.type),
+    )) {
       const hasObjects = inputs.some(({ opts }) => opts.parent === urn);
       if (hasObjects || Object.keys(props).length > 0) continue;
       const actual = "has objects that are unknown until the cluster exists";

@@ -46,7 +46,7 @@ function checkPod(
   const identity = identityOf(resource);
   // Objects of a YAML file are also resources below it.
   const parent = identityOf({ urn: resource.opts.parent ?? "" });
-  if ([identity, parent].some((one) => settings.allowed.includes(one))) return;
+  if ([identity, parent].some((name) => settings.allowed.includes(name))) return;
   const isOwn = isCoreResource(resource);
   const isDeclared = (list: "hostNetwork" | "hostPorts" | "privileged"): boolean =>
     featureOf(resource)?.privileges?.[list]?.includes(`${workload.namespace()}/${name}`) === true;

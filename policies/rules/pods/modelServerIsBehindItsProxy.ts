@@ -36,14 +36,14 @@ function ingressPorts(object: unknown): readonly unknown[] {
 }
 
 function checkServices(resource: ResourceValidationArgs, port: number, report: Report): void {
-  eachObject(resource, (one) => {
-    const { kind, object } = one;
+  eachObject(resource, (manifest) => {
+    const { kind, object } = manifest;
     if (
       kind === "Ingress" &&
       ingressPorts(object).some((own) => own === port || own === "ollama")
     ) {
       const actual = `leads to the model server's port ${port}`;
-      report({ subject: one.subject, actual, expected: "the proxy's port" });
+      report({ subject: manifest.subject, actual, expected: "the proxy's port" });
     }
     if (kind === "Service") {
       collectUnknowns(
@@ -52,7 +52,7 @@ function checkServices(resource: ResourceValidationArgs, port: number, report: R
           const target = valueAt(own, "targetPort") ?? valueAt(own, "port");
           if (target !== port && target !== String(port) && target !== "ollama") return;
           const actual = `leads to the model server's port ${formatJson(target)}`;
-          report({ subject: one.subject, actual, expected: "the proxy's port" });
+          report({ subject: manifest.subject, actual, expected: "the proxy's port" });
         }),
       );
     }
@@ -62,7 +62,7 @@ function checkServices(resource: ResourceValidationArgs, port: number, report: R
         for (const backend of elementReaders(valueAt(read(), "backendRefs"))) {
           if (valueAt(backend(), "port") !== port) continue;
           const actual = `leads to the model server's port ${port}`;
-          report({ subject: one.subject, actual, expected: "the proxy's port" });
+          report({ subject: manifest.subject, actual, expected: "the proxy's port" });
         }
       }),
     );
@@ -81,8 +81,8 @@ export const modelServerIsBehindItsProxy = resourceRule(
       modelPort: {
         type: "integer",
         minimum: 1,
-        maximum: 65_535,
-        default: 11_434,
+        maximum: 65535,
+        default: 11434,
         description: "TCP port of Ollama inside its pod.",
       },
     },

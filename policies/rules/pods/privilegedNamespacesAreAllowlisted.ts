@@ -26,20 +26,20 @@ export const privilegedNamespacesAreAllowlisted = resourceRule(
     },
   },
   (resource, { namespaces }, report) => {
-    eachObject(resource, (one) => {
-      if (one.kind !== "Namespace" || namespaces.includes(one.name)) return;
-      if (featureOf(resource)?.privileges?.namespaces?.includes(one.name) === true) return;
-      if (one.name === "vault" && isOfVaultWithCsi(resource)) return;
+    eachObject(resource, (manifest) => {
+      if (manifest.kind !== "Namespace" || namespaces.includes(manifest.name)) return;
+      if (featureOf(resource)?.privileges?.namespaces?.includes(manifest.name) === true) return;
+      if (manifest.name === "vault" && isOfVaultWithCsi(resource)) return;
       const app = appOf(resource);
-      if (app?.["isPrivileged"] === true && app["app"] === one.name) return;
-      const { subject, object } = one;
+      if (app?.["isPrivileged"] === true && app["app"] === manifest.name) return;
+      const { subject, object } = manifest;
       const level = valueAt(object, "metadata", "labels", enforceLabel);
       if (level === undefined || level === "baseline" || level === "restricted") return;
       report({
         subject,
         actual: `${enforceLabel} is ${formatJson(level)}`,
         expected: "baseline or restricted",
-        allowedBy: { namespaces: [...namespaces, one.name] },
+        allowedBy: { namespaces: [...namespaces, manifest.name] },
       });
     });
   },

@@ -26,7 +26,7 @@ export const singleWritersAreRecreated = programRule(
       // Each pod has its own ephemeral volume.
       const shared = workload.claims().filter(({ isEphemeral }) => !isEphemeral);
       const mounted = [...mountedClaims(workload, program.inputs), ...shared];
-      const claim = mounted.find((one) => isSingle(one.spec));
+      const claim = mounted.find((candidate) => isSingle(candidate.spec));
       if (claim === undefined) return;
       const strategy = valueAt(spec, "strategy", "type");
       if (strategy !== "Recreate") {

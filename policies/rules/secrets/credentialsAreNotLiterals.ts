@@ -32,15 +32,15 @@ export const credentialsAreNotLiterals = resourceRule(
     };
     collectUnknowns([
       () => {
-        eachObject(resource, (one) => {
-          if (one.kind !== "ConfigMap") return;
-          const data = valueAt(one.object, "data");
+        eachObject(resource, (manifest) => {
+          if (manifest.kind !== "ConfigMap") return;
+          const data = valueAt(manifest.object, "data");
           if (!isRecord(data)) return;
           collectUnknowns(
             Object.keys(data).map((key) => () => {
               const text = String(data[key]);
               if (text === "" || !(isCredentialName(key) || holdsCredential(key, text))) return;
-              found(one.subject, `data.${key}`);
+              found(manifest.subject, `data.${key}`);
             }),
           );
         });
@@ -59,7 +59,8 @@ export const credentialsAreNotLiterals = resourceRule(
                 if (!isCredentialName(key) && referred.size === 0) return;
                 const value = valueAt(variable, "value");
                 if (value === undefined || value === "") return;
-                if (referencesIn(toText(value)).some((one) => referred.has(one))) referred.add(key);
+                if (referencesIn(toText(value)).some((reference) => referred.has(reference)))
+                  referred.add(key);
                 if (referred.has(key) || !isCredentialName(key)) return;
                 found(subject, `variable ${key} of container '${container}'`);
               }),

@@ -37,11 +37,13 @@ export const externalSecretsAreRefreshedAsAgreed = resourceRule(
     },
   },
   (resource, { secretSeconds, apiKeySeconds, apiKeyNamespaces }, report) => {
-    for (const one of objectsOf(resource, ["ExternalSecret"])) {
-      const { subject, object } = one;
+    for (const externalSecret of objectsOf(resource, ["ExternalSecret"])) {
+      const { subject, object } = externalSecret;
       const interval = valueAt(object, "spec", "refreshInterval");
       // The namespaces of API keys are known.
-      const isApiKey = apiKeyNamespaces.includes(known(() => one.namespace)?.value ?? "");
+      const isApiKey = apiKeyNamespaces.includes(
+        known(() => externalSecret.namespace)?.value ?? "",
+      );
       if (!isApiKey && secretSeconds === 0) continue;
       // External Secrets refreshes every hour by default, and never with 0.
       const actualSeconds = interval === undefined ? 3_600 : seconds(interval);

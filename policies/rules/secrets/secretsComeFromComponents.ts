@@ -33,7 +33,7 @@ export const secretsComeFromComponents = resourceRule(
       for (const field of ["data", "stringData"]) {
         const values = known(() => valueAt(object, field))?.value;
         if (!isRecord(values)) continue;
-        for (const key of Object.keys(values).filter((one) => !plainKey.test(one))) {
+        for (const key of Object.keys(values).filter((name) => !plainKey.test(name))) {
           const value = known(() => values[key])?.value;
           const file = typeof value === "string" && value !== "" && fileWithLiteral(value);
           if (!file) continue;

@@ -1,16 +1,55 @@
 import { eachClaim, gibOf, type ProgramClaim } from "../../read/programClaims";
 import { objectRule } from "../../engine/contentRule";
 import { featureOf } from "../../read/ancestry";
+import type { Report } from "../../engine/rule";
 
 const gib = (amount: number, description: string) =>
   ({ type: "number", minimum: 0, default: amount, description }) as const;
 
-/** Whether a claim belongs to a service, by its name or that of its workload or chart. */
-function isOf({ name, workload }: ProgramClaim, service: RegExp): boolean {
-  // A chart names its database and its cache after the service.
-  if (/-(postgresql|valkey|redis|minio|(chunks|results)-cache)\b/.test(workload?.name ?? name))
-    return false;
-  return [name, workload?.name, workload?.chart].some((one) => service.test(one ?? ""));
+const thresholds = {
+  vaultMaximumGib: gib(10, "Largest volume of a member of the secret store, in GiB."),
+  giteaMinimumGib: gib(50, "Smallest volume of Gitea, in GiB."),
+  lokiMinimumGib: gib(100, "Smallest volume of Loki, in GiB."),
+  nixCacheMinimumGib: gib(100, "Smallest volume of the Nix cache, in GiB."),
+};
+
+interface AgreedSize {
+  /** Matches the name of a claim, of its workload or of its chart. */
+  readonly service: RegExp;
+  readonly setting: keyof typeof thresholds;
+  readonly bound: "at most" | "or more";
+}
+
+const agreedSizes: readonly AgreedSize[] = [
+  { service: /^(?:openbao|vault)\b/, setting: "vaultMaximumGib", bound: "at most" },
+  { service: /^gitea\b/, setting: "giteaMinimumGib", bound: "or more" },
+  { service: /^loki\b/, setting: "lokiMinimumGib", bound: "or more" },
+  { service: /^(?:nix-cache|harmonia|attic)\b/, setting: "nixCacheMinimumGib", bound: "or more" },
+];
+
+/** A chart names its database and its cache after the service. */
+const databaseOrCache = /-(postgresql|valkey|redis|minio|(chunks|results)-cache)\b/;
+
+function belongsTo({ name, workload }: ProgramClaim, service: RegExp): boolean {
+  if (databaseOrCache.test(workload?.name ?? name)) return false;
+  return [name, workload?.name, workload?.chart].some((candidate) => service.test(candidate ?? ""));
+}
+
+function checkSize(
+  { subject, spec }: ProgramClaim,
+  { setting, bound }: AgreedSize,
+  limit: number,
+  report: Report,
+): void {
+  const size = gibOf(spec);
+  const expected = `${limit} GiB ${bound}`;
+  if (size === undefined) {
+    report({ subject, actual: "has no size", expected });
+    return;
+  }
+  const fits = bound === "at most" ? size <= limit : size >= limit;
+  if (fits) return;
+  report({ subject, actual: `requests ${size} GiB`, expected, allowedBy: { [setting]: size } });
 }
 
 /** A volume cannot shrink, and a service stops when its volume is full. */
@@ -21,42 +60,15 @@ export const claimsKeepAgreedSizes = objectRule(
     severity: "medium",
     enforcementLevel: "advisory",
     remediationSteps: "set the expected size.",
-    thresholds: {
-      vaultMaximumGib: gib(10, "Largest volume of a member of the secret store, in GiB."),
-      giteaMinimumGib: gib(50, "Smallest volume of Gitea, in GiB."),
-      lokiMinimumGib: gib(100, "Smallest volume of Loki, in GiB."),
-      nixCacheMinimumGib: gib(100, "Smallest volume of the Nix cache, in GiB."),
-    },
+    thresholds,
   },
   (resource, settings, report) => {
     // The stack file sizes the volumes of a feature.
     if (featureOf(resource) !== undefined) return;
-    const atMost = (setting: keyof typeof settings) => ({
-      setting,
-      isRight: (gib: number) => gib <= settings[setting],
-      expected: `${settings[setting]} GiB at most`,
-    });
-    const atLeast = (setting: keyof typeof settings) => ({
-      setting,
-      isRight: (gib: number) => gib >= settings[setting],
-      expected: `${settings[setting]} GiB or more`,
-    });
-    const agreed = [
-      { service: /^(?:openbao|vault)\b/, ...atMost("vaultMaximumGib") },
-      { service: /^gitea\b/, ...atLeast("giteaMinimumGib") },
-      { service: /^loki\b/, ...atLeast("lokiMinimumGib") },
-      { service: /^(?:nix-cache|harmonia|attic)\b/, ...atLeast("nixCacheMinimumGib") },
-    ];
     eachClaim(resource, (claim) => {
-      const { subject, spec } = claim;
-      for (const { setting, isRight, expected } of agreed.filter(({ service }) =>
-        isOf(claim, service),
-      )) {
-        const size = gibOf(spec);
-        if (size !== undefined && isRight(size)) continue;
-        const actual = size === undefined ? "has no size" : `requests ${size} GiB`;
-        const allowedBy = size === undefined ? undefined : { [setting]: size };
-        report({ subject, actual, expected, allowedBy });
+      for (const agreed of agreedSizes) {
+        if (!belongsTo(claim, agreed.service)) continue;
+        checkSize(claim, agreed, settings[agreed.setting], report);
       }
     });
   },

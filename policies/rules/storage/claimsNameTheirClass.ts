@@ -15,9 +15,9 @@ export const claimsNameTheirClass = objectRule(
   (resource, _settings, report) => {
     eachClaim(resource, ({ subject, spec, classKey = "storageClassName" }) => {
       // A claim with a volume name or an empty class uses an existing volume.
-      const isStatic = valueAt(spec, "volumeName") !== undefined;
-      if (classOf(spec) !== undefined || isStatic || valueAt(spec, "storageClassName") === "")
-        return;
+      const namesVolume = valueAt(spec, "volumeName") !== undefined;
+      const usesExistingVolume = namesVolume || valueAt(spec, "storageClassName") === "";
+      if (classOf(spec) !== undefined || usesExistingVolume) return;
       const fix = `set ${classKey}: hcloud-volumes, proxmox or local-path.`;
       report({ subject, actual: "has no storage class", expected: "the class of its site", fix });
     });

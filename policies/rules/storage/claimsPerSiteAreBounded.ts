@@ -1,11 +1,16 @@
 import { sum } from "../../../config/base/sum";
 import type { ClassPlace } from "../../read/programClaims";
-import { attachable, moveHome } from "../../read/volumes/attachable";
+import { attachable, moreAttachments, moveHome } from "../../read/volumes/attachable";
 import { earlierVolumes } from "../../read/volumes/earlierVolumes";
-import { programVolumes, type Volumes } from "../../read/volumes/programVolumes";
+import {
+  programVolumes,
+  type ProgramVolumes,
+  type Volumes,
+} from "../../read/volumes/programVolumes";
 import { currentStack } from "../../engine/currentStack";
 import { contentRule } from "../../engine/contentRule";
 import { collectUnknowns, unchecked } from "../../engine/unknown";
+import type { Finding, Program, Report } from "../../engine/rule";
 
 const limit = (standard: number, description: string) =>
   ({ type: "integer", minimum: 0, default: standard, description }) as const;
@@ -19,13 +24,71 @@ const subjects: Readonly<Record<ClassPlace, string>> = {
   node: "local volumes of a node",
 };
 
-function sumOf(some: readonly Volumes[]): { readonly volumes: number; readonly size: number } {
+/** A number of volumes, and their size together. */
+interface Usage {
+  readonly volumes: number;
+  readonly gib: number;
+}
+
+function usageOf(claims: readonly Volumes[]): Usage {
   // Members never share a node, so a node has one replica of each claim.
   const countOf = ({ place, count }: Volumes): number => (place === "node" ? 1 : count);
   return {
-    volumes: sum(some.map(countOf)),
-    size: sum(some.map((one) => countOf(one) * (one.gib ?? 0))),
+    volumes: sum(claims.map(countOf)),
+    gib: sum(claims.map((claim) => countOf(claim) * (claim.gib ?? 0))),
   };
+}
+
+const exceeds = (usage: Usage, limits: Usage): boolean =>
+  usage.volumes > limits.volumes || usage.gib > limits.gib;
+
+const shownLimits = ({ volumes, gib }: Usage): string =>
+  volumes === anyNumber ? `at most ${gib} GiB` : `at most ${volumes} with ${gib} GiB`;
+
+/** The settings of this rule that allow a usage. */
+function raisedLimits(place: ClassPlace, usage: Usage, limits: Usage): Record<string, number> {
+  const raised: Record<string, number> = {};
+  if (limits.volumes !== anyNumber)
+    raised[`${place}Volumes`] = Math.max(usage.volumes, limits.volumes);
+  raised[`${place}Gib`] = Math.max(Math.ceil(usage.gib), limits.gib);
+  return raised;
+}
+
+function remedyFor(
+  place: ClassPlace,
+  usage: Usage,
+  limits: Usage,
+  { inputs }: Program,
+): Pick<Finding, "fix" | "allowedBy"> {
+  const hasTooMany = place !== "node" && usage.volumes > limits.volumes;
+  const attachments = hasTooMany ? attachable(inputs, place) : Infinity;
+  const firstFix = place === "vps" ? moveHome(inputs) : "";
+  // A higher limit would only leave pods pending.
+  if (usage.volumes > attachments) return { fix: firstFix + moreAttachments(attachments) };
+  return {
+    fix: `${firstFix}request smaller or fewer volumes.`,
+    allowedBy: raisedLimits(place, usage, limits),
+  };
+}
+
+function checkPlace(
+  place: ClassPlace,
+  limits: Usage,
+  volumes: ProgramVolumes,
+  program: Program,
+  report: Report,
+): void {
+  const claims = volumes.counted.filter((claim) => claim.place === place);
+  const usage = usageOf(claims);
+  if (!exceeds(usage, limits)) return;
+  const atLeast = volumes.doubts.length > 0 ? "at least " : "";
+  report({
+    subject: subjects[place],
+    actual: `are ${atLeast}${usage.volumes} with ${usage.gib} GiB in all`,
+    expected: shownLimits(limits),
+    ...remedyFor(place, usage, limits, program),
+    earlierVolumes: earlierVolumes(claims, "sites", (some) => exceeds(usageOf(some), limits)),
+  });
 }
 
 /** A server takes 16 volumes, a VM 24, and a local disk has a fixed size. */
@@ -47,41 +110,16 @@ export const claimsPerSiteAreBounded = contentRule(
       nodeGib: limit(40, "What they ask for together, in GiB: the smallest local disk."),
     },
   },
-  ({ inputs }, settings, report) => {
-    const { counted, doubts, requireAll } = programVolumes(inputs, currentStack().statedVolumes);
-    const check = (place: ClassPlace): void => {
-      const [mostVolumes, mostGib] = [settings[`${place}Volumes`], settings[`${place}Gib`]];
-      const exceeds = (some: readonly Volumes[]): boolean =>
-        sumOf(some).volumes > mostVolumes || sumOf(some).size > mostGib;
-      const own = counted.filter((one) => one.place === place);
-      if (!exceeds(own)) return;
-      const { volumes, size } = sumOf(own);
-      // A higher limit would only leave pods pending.
-      const most =
-        place === "node" || volumes <= mostVolumes ? Infinity : attachable(inputs, place);
-      const fix = `request fewer volumes, or add a worker to the site: its nodes attach ${most}.`;
-      const isCounted = mostVolumes !== anyNumber;
-      const allowedBy = {
-        ...(isCounted && { [`${place}Volumes`]: Math.max(volumes, mostVolumes) }),
-        [`${place}Gib`]: Math.max(Math.ceil(size), mostGib),
-      };
-      const least = doubts.length > 0 ? "at least " : "";
-      const firstFix = place === "vps" ? moveHome(inputs) : "";
-      report({
-        subject: subjects[place],
-        actual: `are ${least}${volumes} with ${size} GiB in all`,
-        expected: `at most ${isCounted ? `${mostVolumes} with ` : ""}${mostGib} GiB`,
-        earlierVolumes: earlierVolumes(own, "sites", exceeds),
-        ...(volumes > most
-          ? { fix: firstFix + fix }
-          : { fix: `${firstFix}request smaller or fewer volumes.`, allowedBy }),
-      });
-    };
-    const unsized = counted.filter(({ gib, place }) => gib === undefined && place !== "elsewhere");
+  (program, settings, report) => {
+    const volumes = programVolumes(program.inputs, currentStack().statedVolumes);
+    const unsized = volumes.counted.filter(
+      ({ gib, place }) => gib === undefined && place !== "elsewhere",
+    );
     collectUnknowns([
-      requireAll,
+      volumes.requireAll,
       ...places.map((place) => () => {
-        check(place);
+        const limits = { volumes: settings[`${place}Volumes`], gib: settings[`${place}Gib`] };
+        checkPlace(place, limits, volumes, program, report);
       }),
       ...unsized.map(({ subject }) => () => {
         throw unchecked([`the size of ${subject} can't be known`]);

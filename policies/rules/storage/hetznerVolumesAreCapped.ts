@@ -11,7 +11,7 @@ import { programInputs } from "../../engine/program";
 import { type Report, resourceRule, type Settings } from "../../engine/rule";
 import { isOpaqueRelease } from "../../read/contents/sources";
 import { aboveCap, hetznerVolumes, storageClasses } from "../../read/hetznerVolumes";
-import { attachable, moveHome } from "../../read/volumes/attachable";
+import { attachable, moreAttachments, moveHome } from "../../read/volumes/attachable";
 import { earlierVolumes } from "../../read/volumes/earlierVolumes";
 import { requestersOf } from "../../read/volumes/requests";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
@@ -36,15 +36,15 @@ type Inputs = readonly ResourceValidationArgs[];
 
 function check(inputs: Inputs, settings: Settings<typeof texts.thresholds>, report: Report): void {
   const { claims, totalOf, last, requireAll } = hetznerVolumes(inputs, settings);
-  const [total, limit] = [totalOf(), settings.maximumVolumes];
+  const total = totalOf();
+  const limit = settings.maximumVolumes;
   if (last !== undefined && total > limit) {
     aboveCap.add(inputs);
-    const most = attachable(inputs, "vps");
+    const attachments = attachable(inputs, "vps");
+    const claimedCount = total - totalOf([]);
     // A higher limit would only leave pods pending.
-    const canAttach = totalOf() - totalOf([]) <= most;
-    const otherwise = canAttach
-      ? texts.remediationSteps
-      : `request fewer volumes, or add a worker to the site: its nodes attach ${most}.`;
+    const canAttach = claimedCount <= attachments;
+    const otherwise = canAttach ? texts.remediationSteps : moreAttachments(attachments);
     report({
       subject: shownResource(last),
       actual: `raises the program to ${total} Hetzner volumes`,
@@ -60,9 +60,11 @@ function check(inputs: Inputs, settings: Settings<typeof texts.thresholds>, repo
 /** An update knows the values that its preview did not. It stops before it creates the volume above the limit. */
 const beforeCreation = resourceRule(texts, (resource, settings, report) => {
   if (currentStack().isUpdate !== true) return;
-  if (resource.type !== resourceType.volume && requestersOf(resource).all.length === 0) return;
+  const canAddVolumes =
+    resource.type === resourceType.volume || requestersOf(resource).all.length > 0;
+  if (!canAddVolumes) return;
   // The values of these releases can show more volumes than the preview has rendered.
-  const inputs = programInputs.resources.filter((other) => !isOpaqueRelease(other));
+  const inputs = programInputs.resources.filter((registered) => !isOpaqueRelease(registered));
   if (hetznerVolumes(inputs, settings).last?.urn === resource.urn) check(inputs, settings, report);
 });
 

@@ -9,7 +9,15 @@ import { asMembers } from "../../read/servers";
 import { withClassPlaces } from "../../read/volumes/classes";
 import { contentRule } from "../../engine/contentRule";
 
-const loserOf = ({ workload, name }: ProgramClaim): string => workload?.name ?? name;
+/** The name of a claim in the setting `workloads`. */
+const settingNameOf = ({ workload, name }: ProgramClaim): string => workload?.name ?? name;
+
+function hasOtherCopies({ workload, resource, newTo }: ProgramClaim): boolean {
+  if (workload === undefined) return false;
+  if (asMembers(workload, resource)) return true;
+  // An operator has its own copies or backups.
+  return newTo !== undefined && ["Cluster", "MariaDB"].includes(workload.kind);
+}
 
 /** Earlier releases named the claims of a rendered release by its values. Settings still have these names. */
 function claimsByValues(resource: ResourceValidationArgs): readonly ProgramClaim[] {
@@ -39,22 +47,17 @@ export const localPathIsForReplicatedData = contentRule(
     withClassPlaces(inputs, (places) => {
       const isLocal = ({ spec }: ProgramClaim): boolean =>
         places.get(classOf(spec) ?? "") === "node";
+      const mayBeLost = (claim: ProgramClaim): boolean => workloads.includes(settingNameOf(claim));
       eachProgramClaim(inputs, (claim) => {
-        const { subject, workload, urn, resource, newTo } = claim;
-        if (!isLocal(claim)) return;
-        if (workload && asMembers(workload, resource)) return;
-        // An operator has its own copies or backups.
-        if (newTo && ["Cluster", "MariaDB"].includes(workload?.kind ?? "")) return;
-        const loser = loserOf(claim);
-        if (workloads.includes(loser)) return;
-        const former = claimsByValues(resource).filter(isLocal).map(loserOf);
-        if (former.length > 0 && former.every((name) => workloads.includes(name))) return;
+        if (!isLocal(claim) || hasOtherCopies(claim) || mayBeLost(claim)) return;
+        const formerClaims = claimsByValues(claim.resource).filter(isLocal);
+        if (formerClaims.length > 0 && formerClaims.every(mayBeLost)) return;
         report({
-          subject,
+          subject: claim.subject,
           actual: "would be lost with its node",
           expected: "a class whose volumes outlive a node",
-          urn,
-          allowedBy: { workloads: [...workloads, loser] },
+          urn: claim.urn,
+          allowedBy: { workloads: [...workloads, settingNameOf(claim)] },
         });
       });
     });

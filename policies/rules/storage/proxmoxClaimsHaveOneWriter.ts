@@ -3,7 +3,7 @@ import { withClassPlaces } from "../../read/volumes/classes";
 import { contentRule } from "../../engine/contentRule";
 import { formatJson, toStrings, valueAt } from "../../../config/base/values";
 
-const single = ["ReadWriteOnce", "ReadWriteOncePod"];
+const singleWriterModes = ["ReadWriteOnce", "ReadWriteOncePod"];
 
 /** Two nodes that write to one disk destroy its file system. */
 export const proxmoxClaimsHaveOneWriter = contentRule(
@@ -20,7 +20,7 @@ export const proxmoxClaimsHaveOneWriter = contentRule(
         if (!places.has(classOf(spec) ?? "")) return;
         const value = valueAt(spec, "accessModes");
         const modes = toStrings(value);
-        if (modes.length > 0 && modes.every((mode) => single.includes(mode))) return;
+        if (modes.length > 0 && modes.every((mode) => singleWriterModes.includes(mode))) return;
         const actual = `accessModes is ${formatJson(value)}`;
         report({ subject, actual, expected: "ReadWriteOnce", urn });
       });

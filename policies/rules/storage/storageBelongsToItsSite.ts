@@ -1,8 +1,20 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { instanceTypeKey, instanceTypes } from "../../../config/model/nodes/labels";
-import { eachObject, objectsOf } from "../../read/kubernetesObjects";
-import { eligibleNodes, nodeList, programNodes, toleratedNodes } from "../../read/placement";
-import { eachClass, eachMount, provisionerPlaces, requestedClass } from "../../read/programClaims";
+import { eachObject, type KubernetesObject, objectsOf } from "../../read/kubernetesObjects";
+import {
+  eligibleNodes,
+  nodeList,
+  type ProgramNode,
+  programNodes,
+  toleratedNodes,
+} from "../../read/placement";
+import {
+  type ClassPlace,
+  eachClass,
+  eachMount,
+  provisionerPlaces,
+  requestedClass,
+} from "../../read/programClaims";
 import { eachProgramWorkload } from "../../read/programWorkloads";
 import { releaseOf } from "../../read/releases";
 import { contentRule } from "../../engine/contentRule";
@@ -10,6 +22,7 @@ import { known, collectUnknowns } from "../../engine/unknown";
 import { valueAt } from "../../../config/base/values";
 import { withClassPlaces } from "../../read/volumes/classes";
 import type { Workload } from "../../read/workloads";
+import type { Finding, Program, Report } from "../../engine/rule";
 
 /**
  * Whether the program may create a storage class, or volumes of it: a StorageClass, a static volume, or
@@ -34,10 +47,134 @@ function isCreated(name: string, inputs: readonly ResourceValidationArgs[]): boo
 }
 
 /** Whether the scheduler places pods at the site of a class. The classes of the drivers name their topology. */
-const hasTopology = (name: string, inputs: readonly ResourceValidationArgs[]): boolean =>
-  !inputs
-    .flatMap((resource) => objectsOf(resource, ["StorageClass"]))
-    .some((one) => one.name === name && valueAt(one.object, "allowedTopologies") === undefined);
+function hasTopology(name: string, inputs: readonly ResourceValidationArgs[]): boolean {
+  const lacksTopology = (storageClass: KubernetesObject): boolean =>
+    storageClass.name === name && valueAt(storageClass.object, "allowedTopologies") === undefined;
+  return !inputs.flatMap((resource) => objectsOf(resource, ["StorageClass"])).some(lacksTopology);
+}
+
+/** A claim with a workload that mounts it. */
+interface Mount {
+  readonly workload: Workload;
+  readonly claim: string;
+  readonly storageClass: string;
+}
+
+/** What the program offers to its claims. */
+interface Storage {
+  readonly inputs: readonly ResourceValidationArgs[];
+  readonly nodes: readonly ProgramNode[];
+  /** By storage class. */
+  readonly places: ReadonlyMap<string, ClassPlace>;
+  /** The site of the first volume of each workload so far. */
+  readonly sites: Map<Workload, ClassPlace>;
+}
+
+type Fault = Pick<Finding, "actual" | "expected" | "fix">;
+
+/** Existing machines have no driver of Proxmox. */
+function hasOnlyMachinesAtHome(nodes: readonly ProgramNode[]): boolean {
+  const atHome = nodes.filter(({ site }) => site === "home");
+  return (
+    atHome.length > 0 &&
+    atHome.every(({ labels }) => labels[instanceTypeKey] === instanceTypes.nobody)
+  );
+}
+
+function missingClass(
+  { claim, storageClass }: Mount,
+  { inputs, places }: Storage,
+): Fault | undefined {
+  if (isCreated(storageClass, inputs)) return undefined;
+  return {
+    actual: `claim '${claim}' has the storage class ${storageClass}, which nothing creates`,
+    expected: [...places.keys()].filter((name) => name !== storageClass).join(", "),
+  };
+}
+
+function siteWithoutNode(
+  { claim, storageClass }: Mount,
+  site: ClassPlace,
+  { nodes, places }: Storage,
+): Fault | undefined {
+  if (nodes.some((node) => node.site === site)) return undefined;
+  const ofOtherSite = [...places].filter(([, place]) => place !== site && place !== "node");
+  return {
+    actual: `claim '${claim}' has the class ${storageClass} of site ${site}, which has no node`,
+    expected: ofOtherSite.map(([name]) => name).join(", "),
+  };
+}
+
+function secondSite(
+  { workload, claim, storageClass }: Mount,
+  site: ClassPlace,
+  { sites }: Storage,
+): Fault | undefined {
+  if (!sites.has(workload)) sites.set(workload, site);
+  if (sites.get(workload) === site) return undefined;
+  return {
+    actual: `claim '${claim}' of class ${storageClass} is on another site than its other volumes`,
+    expected: "volumes of one site",
+  };
+}
+
+function podsAtOtherSite(
+  { workload, claim, storageClass }: Mount,
+  site: ClassPlace,
+  { inputs, nodes }: Storage,
+): Fault | undefined {
+  const { kind, podSpec, keyOf } = workload;
+  const usable = toleratedNodes(podSpec, eligibleNodes(podSpec, nodes));
+  const elsewhere = usable.filter((node) => node.site !== site);
+  if (elsewhere.length === 0) return undefined;
+  // The pods of a DaemonSet are not free to choose their node.
+  const canFollowVolume = elsewhere.length < usable.length && kind !== "DaemonSet";
+  if (canFollowVolume && hasTopology(storageClass, inputs)) return undefined;
+  return {
+    actual: `may run on ${nodeList(elsewhere)}, without its claim '${claim}' of class ${storageClass}`,
+    expected: `site ${site} only`,
+    fix: `set ${keyOf("nodeSelector")} {"hybrid.cluster/site": "${site}"}, or use a storage class of the other site.`,
+  };
+}
+
+/** The first reason why a pod can miss its volume. */
+function faultOf(mount: Mount, storage: Storage): Fault | undefined {
+  const place = storage.places.get(mount.storageClass);
+  const lacksDriver = mount.storageClass === "proxmox" && hasOnlyMachinesAtHome(storage.nodes);
+  if (place === undefined || lacksDriver) return missingClass(mount, storage);
+  if (place === "node") return undefined;
+  return (
+    siteWithoutNode(mount, place, storage) ??
+    secondSite(mount, place, storage) ??
+    podsAtOtherSite(mount, place, storage)
+  );
+}
+
+function checkMounts(storage: Storage, defaultClass: string | undefined, report: Report): void {
+  eachMount(storage.inputs, (workload, claim, spec, urn) => {
+    const storageClass = requestedClass(spec) ?? defaultClass;
+    if (!storageClass) return;
+    const fault = faultOf({ workload, claim, storageClass }, storage);
+    if (fault !== undefined) report({ subject: workload.subject, ...fault, urn });
+  });
+}
+
+function isHomeDriver(resource: ResourceValidationArgs): boolean {
+  const provisioner = releaseOf(resource)?.chart?.storageClasses?.provisioner ?? "";
+  return provisionerPlaces[provisioner] === "home";
+}
+
+function checkHomeDrivers(program: Program, report: Report): void {
+  const drivers = program.inputs.filter(isHomeDriver);
+  eachProgramWorkload(program, ({ subject, podSpec, placement, keyOf }, nodes, urn, resource) => {
+    if (!drivers.includes(resource) || placement !== "home") return;
+    const elsewhere = eligibleNodes(podSpec, nodes).filter(({ site }) => site !== "home");
+    if (elsewhere.length === 0) return;
+    const actual = `may run on ${nodeList(elsewhere)}, which do not reach its API`;
+    const fix = `set ${keyOf("nodeSelector")} {"hybrid.cluster/site": "home"}.`;
+    report({ subject, actual, expected: "site home only", fix, urn });
+  });
+}
 
 /** A pod waits forever on a site without its volume. A VPS does not reach the API of Proxmox. */
 export const storageBelongsToItsSite = contentRule(
@@ -48,69 +185,16 @@ export const storageBelongsToItsSite = contentRule(
     remediationSteps: "use the storage class of the site on which the pod runs.",
     thresholds: {},
   },
-  ({ inputs, resources }, _settings, report) => {
+  (program, _settings, report) => {
+    const { inputs } = program;
     withClassPlaces(inputs, (places, defaultClass) => {
-      const nodes = programNodes(inputs);
-      const sites = new Map<Workload, string>();
+      const storage: Storage = { inputs, nodes: programNodes(inputs), places, sites: new Map() };
       collectUnknowns([
         () => {
-          eachMount(inputs, (workload, claim, spec, urn) => {
-            const { subject, podSpec, keyOf } = workload;
-            const name = requestedClass(spec) ?? defaultClass;
-            if (!name) return;
-            const place = places.get(name);
-            const atHome = nodes.filter(({ site }) => site === "home");
-            const hasNoVm =
-              atHome.length > 0 &&
-              atHome.every(({ labels }) => labels[instanceTypeKey] === instanceTypes.nobody);
-            if (place === undefined || (name === "proxmox" && hasNoVm)) {
-              if (isCreated(name, inputs)) return;
-              const actual = `claim '${claim}' has the storage class ${name}, which nothing creates`;
-              const expected = [...places.keys()].filter((one) => one !== name).join(", ");
-              report({ subject, actual, expected, urn });
-              return;
-            }
-            if (place === "node") return;
-            if (!nodes.some(({ site }) => site === place)) {
-              const actual = `claim '${claim}' has the class ${name} of site ${place}, which has no node`;
-              const others = [...places].filter(([, at]) => at !== place && at !== "node");
-              report({ subject, actual, expected: others.map(([one]) => one).join(", "), urn });
-              return;
-            }
-            if ((sites.get(workload) ?? place) !== place) {
-              const actual = `claim '${claim}' of class ${name} is on another site than its other volumes`;
-              report({ subject, actual, expected: "volumes of one site", urn });
-              return;
-            }
-            sites.set(workload, place);
-            const usable = toleratedNodes(podSpec, eligibleNodes(podSpec, nodes));
-            const elsewhere = usable.filter(({ site }) => site !== place);
-            if (elsewhere.length === 0) return;
-            // The pods of a DaemonSet are not free to choose their node.
-            const hasChoice = elsewhere.length < usable.length && workload.kind !== "DaemonSet";
-            if (hasChoice && hasTopology(name, inputs)) return;
-            const actual = `may run on ${nodeList(elsewhere)}, without its claim '${claim}' of class ${name}`;
-            const fix = `set ${keyOf("nodeSelector")} {"hybrid.cluster/site": "${place}"}, or use a storage class of the other site.`;
-            report({ subject, actual, expected: `site ${place} only`, fix, urn });
-          });
+          checkMounts(storage, defaultClass, report);
         },
         () => {
-          const drivers = new Map(
-            inputs.map((resource) => {
-              const provisioner = releaseOf(resource)?.chart?.storageClasses?.provisioner ?? "";
-              return [resource.urn, provisionerPlaces[provisioner]] as const;
-            }),
-          );
-          eachProgramWorkload({ inputs, resources }, (workload, _nodes, urn) => {
-            const { subject, podSpec, placement, keyOf } = workload;
-            const place = drivers.get(urn);
-            if (place !== "home" || placement !== "home") return;
-            const elsewhere = eligibleNodes(podSpec, nodes).filter(({ site }) => site !== place);
-            if (elsewhere.length === 0) return;
-            const actual = `may run on ${nodeList(elsewhere)}, which do not reach its API`;
-            const fix = `set ${keyOf("nodeSelector")} {"hybrid.cluster/site": "${place}"}.`;
-            report({ subject, actual, expected: `site ${place} only`, fix, urn });
-          });
+          checkHomeDrivers(program, report);
         },
       ]);
     });

@@ -1,11 +1,32 @@
 import { nameList } from "../../engine/nameList";
-import { eachClass, knownProvisioners } from "../../read/programClaims";
+import { eachClass, knownProvisioners, type MadeClass } from "../../read/programClaims";
 import { objectRule } from "../../engine/contentRule";
 import { collectUnknowns } from "../../engine/unknown";
 import { formatJson } from "../../../config/base/values";
+import type { Report } from "../../engine/rule";
 
 /** Drivers that write every block to several nodes. */
 const replicating = /longhorn|rook|ceph|linstor|openebs|mayastor|glusterfs/i;
+
+function checkReplication(
+  storageClass: MadeClass,
+  allowed: readonly string[],
+  report: Report,
+): void {
+  const { provisioner } = storageClass;
+  if (allowed.includes(String(provisioner)) || !replicating.test(String(provisioner))) return;
+  const actual = `provisioner is ${formatJson(provisioner)}`;
+  report({ subject: storageClass.subject, actual, expected: allowed.join(", ") });
+}
+
+function checkBindingMode(storageClass: MadeClass, report: Report): void {
+  const { bindingMode, provisioner } = storageClass;
+  if (bindingMode === "WaitForFirstConsumer") return;
+  // Volumes of a network file system are the same for every node.
+  if (!knownProvisioners.includes(String(provisioner))) return;
+  const actual = `volumeBindingMode is ${formatJson(bindingMode)}`;
+  report({ subject: storageClass.subject, actual, expected: "WaitForFirstConsumer" });
+}
 
 /**
  * A volume with a replica on each site waits for the other site at every write. A volume that is created
@@ -24,24 +45,13 @@ export const storageStaysOnOneSite = objectRule(
     },
   },
   (resource, { provisioners }, report) => {
-    eachClass(resource, (made) => {
+    eachClass(resource, (storageClass) => {
       collectUnknowns([
         () => {
-          const { provisioner } = made;
-          if (provisioners.includes(String(provisioner))) return;
-          if (!replicating.test(String(provisioner))) return;
-          const { subject } = made;
-          const actual = `provisioner is ${formatJson(provisioner)}`;
-          report({ subject, actual, expected: provisioners.join(", ") });
+          checkReplication(storageClass, provisioners, report);
         },
         () => {
-          const { bindingMode, provisioner } = made;
-          if (bindingMode === "WaitForFirstConsumer") return;
-          // Volumes of a network file system are the same for every node.
-          if (!knownProvisioners.includes(String(provisioner))) return;
-          const { subject } = made;
-          const actual = `volumeBindingMode is ${formatJson(bindingMode)}`;
-          report({ subject, actual, expected: "WaitForFirstConsumer" });
+          checkBindingMode(storageClass, report);
         },
       ]);
     });

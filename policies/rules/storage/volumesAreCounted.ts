@@ -1,9 +1,52 @@
 import { currentStack } from "../../engine/currentStack";
 import { stableSubject } from "../../engine/generatedNames";
 import { contentRule } from "../../engine/contentRule";
-import { toleratedFindings } from "../../engine/rule";
+import { type Program, type Report, toleratedFindings } from "../../engine/rule";
 import { insideOf } from "../../read/contents/inside";
-import { programVolumes, statedFor } from "../../read/volumes/programVolumes";
+import { programVolumes, type ProgramVolumes, statedFor } from "../../read/volumes/programVolumes";
+import type { StatedVolumes } from "../../../config/sections/policy";
+
+function reportEarlierVolumes(report: Report): void {
+  // A rule about single resources reports each step. The last one has the sum.
+  const lastByLimit = new Map(toleratedFindings.take().map((finding) => [finding.limit, finding]));
+  for (const finding of lastByLimit.values()) report({ ...finding, isNew: true });
+}
+
+function reportUnusedEntries(
+  { inputs }: Program,
+  entries: readonly StatedVolumes[],
+  report: Report,
+): void {
+  if (entries.length === 0) return;
+  const inDoubt = programVolumes(inputs, []).doubts;
+  // The entry of a rendered chart has its effect when the download fails.
+  const rendered = inputs.flatMap((resource) => insideOf(resource) ?? []);
+  const used = [...inDoubt, ...rendered].flatMap(({ subject }) => statedFor(subject, entries));
+  for (const entry of entries) {
+    if (used.includes(entry)) continue;
+    report({
+      subject: entry.resource,
+      actual: "has an entry in hybrid:policy.volumes without an effect",
+      expected: "a resource that is not counted",
+      fix: "correct or remove the entry.",
+    });
+  }
+}
+
+function reportDoubts({ doubts }: ProgramVolumes, report: Report): void {
+  for (const subject of new Set(doubts.map((doubt) => doubt.subject))) {
+    const own = doubts.filter((doubt) => doubt.subject === subject);
+    const reasons = [...new Set(own.map(({ reason }) => reason))].join(", and ");
+    const entry = `{resource: ${JSON.stringify(stableSubject(subject))}, count: <number or 0>, sizeGiB: <of each>}`;
+    report({
+      subject,
+      actual: `can have volumes that are not counted, because ${reasons}`,
+      expected: "known volumes",
+      fix: `add ${entry} to hybrid:policy.volumes.`,
+      urn: own[0]?.resource.urn,
+    });
+  }
+}
 
 /** A volume that no rule counts costs money all the same. */
 export const volumesAreCounted = contentRule(
@@ -16,38 +59,12 @@ export const volumesAreCounted = contentRule(
     remediationSteps: "state its volumes in `hybrid:policy.volumes`.",
     thresholds: {},
   },
-  ({ inputs }, _settings, report) => {
-    // A rule about single resources reports each step. The last one has the sum.
-    const last = new Map(toleratedFindings.take().map((one) => [one.limit, one]));
-    for (const finding of last.values()) report({ ...finding, isNew: true });
+  (program, _settings, report) => {
     const { statedVolumes } = currentStack();
-    const open = statedVolumes.length === 0 ? [] : programVolumes(inputs, []).doubts;
-    // The entry of a rendered chart has its effect when the download fails.
-    const readers = [...open, ...inputs.flatMap((resource) => insideOf(resource) ?? [])];
-    for (const entry of statedVolumes) {
-      const subject = entry.resource;
-      if (readers.some((reader) => statedFor(reader.subject, [entry]).length > 0)) continue;
-      const actual = "has an entry in hybrid:policy.volumes without an effect";
-      report({
-        subject,
-        actual,
-        expected: "a resource that is not counted",
-        fix: "correct or remove the entry.",
-      });
-    }
-    const { doubts, requireAll } = programVolumes(inputs, statedVolumes);
-    for (const subject of new Set(doubts.map((one) => one.subject))) {
-      const own = doubts.filter((one) => one.subject === subject);
-      const reasons = [...new Set(own.map(({ reason }) => reason))].join(", and ");
-      const entry = `{resource: ${JSON.stringify(stableSubject(subject))}, count: <number or 0>, sizeGiB: <of each>}`;
-      report({
-        subject,
-        actual: `can have volumes that are not counted, because ${reasons}`,
-        expected: "known volumes",
-        fix: `add ${entry} to hybrid:policy.volumes.`,
-        urn: own[0]?.resource.urn,
-      });
-    }
-    requireAll();
+    reportEarlierVolumes(report);
+    reportUnusedEntries(program, statedVolumes, report);
+    const volumes = programVolumes(program.inputs, statedVolumes);
+    reportDoubts(volumes, report);
+    volumes.requireAll();
   },
 );

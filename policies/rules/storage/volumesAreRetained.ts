@@ -1,9 +1,78 @@
-import { eachObject } from "../../read/kubernetesObjects";
+import type { ResourceValidationArgs } from "@pulumi/policy";
+import { eachObject, type KubernetesObject } from "../../read/kubernetesObjects";
 import { eachClass } from "../../read/programClaims";
 import { objectRule } from "../../engine/contentRule";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { collectUnknowns } from "../../engine/unknown";
 import { formatJson, valueAt } from "../../../config/base/values";
+import { checkEach } from "../../engine/unknown";
+import type { Report } from "../../engine/rule";
+
+function expectRetain(
+  owner: { readonly subject: string },
+  field: string,
+  value: unknown,
+  report: Report,
+): void {
+  if (value === "Retain") return;
+  report({
+    subject: owner.subject,
+    actual: `${field} is ${formatJson(value)}`,
+    expected: "Retain",
+  });
+}
+
+function checkClasses(resource: ResourceValidationArgs, report: Report): void {
+  eachClass(resource, (storageClass) => {
+    // No patch can change it.
+    if (storageClass.isPatch) return;
+    expectRetain(storageClass, "reclaimPolicy", storageClass.reclaimPolicy, report);
+  });
+}
+
+function checkPersistentVolume(manifest: KubernetesObject, report: Report): void {
+  if (manifest.kind !== "PersistentVolume") return;
+  // The default of a volume that no driver creates is Retain.
+  const policy = valueAt(manifest.object, "spec", "persistentVolumeReclaimPolicy") ?? "Retain";
+  expectRetain(manifest, "persistentVolumeReclaimPolicy", policy, report);
+}
+
+/** Where an object states what happens to its claims; undefined for a kind without such a policy. */
+function retentionPathOf({ kind, group }: KubernetesObject): readonly string[] | undefined {
+  if (kind === "StatefulSet") return ["spec", "persistentVolumeClaimRetentionPolicy"];
+  if (kind === "MariaDB" && group === "k8s.mariadb.com")
+    return ["spec", "storage", "pvcRetentionPolicy"];
+  return undefined;
+}
+
+function checkClaimRetention(manifest: KubernetesObject, report: Report): void {
+  const path = retentionPathOf(manifest);
+  if (path === undefined) return;
+  checkEach(["whenDeleted", "whenScaled"], (field) => {
+    const policy = valueAt(manifest.object, ...path, field);
+    // The default of both is Retain.
+    if (policy !== undefined) expectRetain(manifest, field, policy, report);
+  });
+}
+
+function checkObjects(resource: ResourceValidationArgs, report: Report): void {
+  eachObject(resource, (manifest) => {
+    checkPersistentVolume(manifest, report);
+    checkClaimRetention(manifest, report);
+  });
+}
+
+function checkHetznerVolume(
+  { type, name, props, opts }: ResourceValidationArgs,
+  report: Report,
+): void {
+  if (type !== resourceType.volume) return;
+  if (props["deleteProtection"] === true || opts.protect) return;
+  report({
+    subject: `volume '${name}'`,
+    actual: "can be deleted",
+    expected: "deleteProtection: true",
+  });
+}
 
 /** With `Delete`, a deleted claim or database takes its data with it. */
 export const volumesAreRetained = objectRule(
@@ -16,53 +85,8 @@ export const volumesAreRetained = objectRule(
     thresholds: {},
   },
   (resource, _settings, report) => {
-    const expect = (
-      one: { readonly subject: string },
-      what: string,
-      value: unknown,
-      isRight: boolean,
-    ): void => {
-      if (isRight) return;
-      const { subject } = one;
-      report({ subject, actual: `${what} is ${formatJson(value)}`, expected: "Retain" });
-    };
-    collectUnknowns([
-      () => {
-        eachClass(resource, (made) => {
-          // No patch can change it.
-          if (made.isPatch) return;
-          const { reclaimPolicy } = made;
-          expect(made, "reclaimPolicy", reclaimPolicy, reclaimPolicy === "Retain");
-        });
-      },
-      () => {
-        eachObject(resource, (one) => {
-          const { kind, group, object } = one;
-          if (kind === "PersistentVolume") {
-            // The default of a volume that no driver creates is Retain.
-            const policy = valueAt(object, "spec", "persistentVolumeReclaimPolicy") ?? "Retain";
-            expect(one, "persistentVolumeReclaimPolicy", policy, policy === "Retain");
-          }
-          const isMariaDb = kind === "MariaDB" && group === "k8s.mariadb.com";
-          if (!isMariaDb && kind !== "StatefulSet") return;
-          const at = isMariaDb
-            ? ["storage", "pvcRetentionPolicy"]
-            : ["persistentVolumeClaimRetentionPolicy"];
-          collectUnknowns(
-            ["whenDeleted", "whenScaled"].map((key) => () => {
-              const value = valueAt(object, "spec", ...at, key);
-              // The default of both is Retain.
-              expect(one, key, value, value === undefined || value === "Retain");
-            }),
-          );
-        });
-      },
-      () => {
-        if (resource.type !== resourceType.volume) return;
-        if (resource.props["deleteProtection"] === true || resource.opts.protect) return;
-        const subject = `volume '${resource.name}'`;
-        report({ subject, actual: "can be deleted", expected: "deleteProtection: true" });
-      },
-    ]);
+    checkEach([checkClasses, checkObjects, checkHetznerVolume], (check) => {
+      check(resource, report);
+    });
   },
 );

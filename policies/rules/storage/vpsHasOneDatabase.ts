@@ -1,15 +1,54 @@
+import type { ResourceValidationArgs } from "@pulumi/policy";
 import { repositoryOf } from "../../read/images";
 import { eachObject } from "../../read/kubernetesObjects";
-import { classOf, eachClaim, mountedClaims } from "../../read/programClaims";
+import { classOf, type ClassPlace, eachClaim, mountedClaims } from "../../read/programClaims";
 import { withClassPlaces } from "../../read/volumes/classes";
 import { contentRule } from "../../engine/contentRule";
 import { collectUnknowns } from "../../engine/unknown";
 import { toText, valueAt } from "../../../config/base/values";
 import { eachWorkload, someContainer, type Workload } from "../../read/workloads";
 
+const postgresImage = /(?:^|\/)(?:postgres(?:ql)?|pgvector)$/;
+
 function isPostgres({ podSpec }: Workload): boolean {
   return someContainer(podSpec, (container) =>
-    /(?:^|\/)(?:postgres(?:ql)?|pgvector)$/.test(repositoryOf(toText(valueAt(container, "image")))),
+    postgresImage.test(repositoryOf(toText(valueAt(container, "image")))),
+  );
+}
+
+/** Calls `visit` for every PostgreSQL server with a Hetzner volume, once for each way in which it has one. */
+function eachDatabaseAtHetzner(
+  inputs: readonly ResourceValidationArgs[],
+  places: ReadonlyMap<string, ClassPlace>,
+  visit: (subject: string, urn: string) => void,
+): void {
+  const isAtHetzner = (claimSpec: unknown): boolean =>
+    places.get(classOf(claimSpec) ?? "") === "vps";
+  const byOwnClaim = (resource: ResourceValidationArgs): void => {
+    eachClaim(resource, ({ spec, workload }) => {
+      if (workload === undefined) return;
+      if (isAtHetzner(spec) && isPostgres(workload)) visit(workload.subject, resource.urn);
+    });
+  };
+  const byMountedClaim = (resource: ResourceValidationArgs): void => {
+    eachWorkload(resource, (workload) => {
+      const mountsVolume = mountedClaims(workload, inputs).some(({ spec }) => isAtHetzner(spec));
+      if (mountsVolume && isPostgres(workload)) visit(workload.subject, resource.urn);
+    });
+  };
+  const byOperator = (resource: ResourceValidationArgs): void => {
+    eachObject(resource, (manifest) => {
+      if (manifest.kind !== "Cluster" || manifest.group !== "postgresql.cnpg.io") return;
+      const storageClassName = valueAt(manifest.object, "spec", "storage", "storageClass");
+      if (isAtHetzner({ storageClassName })) visit(manifest.subject, resource.urn);
+    });
+  };
+  collectUnknowns(
+    inputs.flatMap((resource) =>
+      [byOwnClaim, byMountedClaim, byOperator].map((search) => () => {
+        search(resource);
+      }),
+    ),
   );
 }
 
@@ -32,41 +71,19 @@ export const vpsHasOneDatabase = contentRule(
   },
   ({ inputs }, { maximumDatabases }, report) => {
     withClassPlaces(inputs, (places) => {
-      const isVps = (spec: unknown): boolean => places.get(classOf(spec) ?? "") === "vps";
-      const found = new Map<string, string>();
-      const note = inputs.flatMap((resource) => [
-        () => {
-          eachClaim(resource, ({ spec, workload, urn }) => {
-            if (workload === undefined || !isVps(spec) || !isPostgres(workload)) return;
-            found.set(workload.subject, urn);
-          });
-        },
-        () => {
-          eachWorkload(resource, (workload) => {
-            const isMounting = mountedClaims(workload, inputs).some(({ spec }) => isVps(spec));
-            if (isMounting && isPostgres(workload)) found.set(workload.subject, resource.urn);
-          });
-        },
-        () => {
-          eachObject(resource, (one) => {
-            if (one.kind !== "Cluster" || one.group !== "postgresql.cnpg.io") return;
-            const { subject, object } = one;
-            const storageClassName = valueAt(object, "spec", "storage", "storageClass");
-            if (isVps({ storageClassName })) found.set(subject, resource.urn);
-          });
-        },
-      ]);
-      collectUnknowns([
-        () => {
-          collectUnknowns(note);
-        },
-        () => {
-          for (const [subject, urn] of [...found].slice(maximumDatabases)) {
-            const actual = `is PostgreSQL number ${[...found.keys()].indexOf(subject) + 1} with a Hetzner volume`;
-            report({ subject, actual, expected: `${maximumDatabases} at most`, urn });
-          }
-        },
-      ]);
+      const urnsBySubject = new Map<string, string>();
+      const findDatabases = (): void => {
+        eachDatabaseAtHetzner(inputs, places, (subject, urn) => urnsBySubject.set(subject, urn));
+      };
+      const reportSurplus = (): void => {
+        for (const [index, [subject, urn]] of [...urnsBySubject].entries()) {
+          if (index < maximumDatabases) continue;
+          const actual = `is PostgreSQL number ${index + 1} with a Hetzner volume`;
+          report({ subject, actual, expected: `${maximumDatabases} at most`, urn });
+        }
+      };
+      // An unknown value hides none of the databases that are known.
+      collectUnknowns([findDatabases, reportSurplus]);
     });
   },
 );

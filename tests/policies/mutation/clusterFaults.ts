@@ -3,9 +3,9 @@ import { all, each, type Mutation, ofType, output, property, without } from "./m
 const node = ofType("TalosNode");
 const ofNode = (name: string) => ofType("TalosNode", name);
 const other =
-  (one: string, two: string) =>
+  (first: string, second: string) =>
   (value: unknown): string =>
-    value === one ? two : one;
+    value === first ? second : first;
 
 /** Faults of nodes: sites, roles, names and addresses. */
 export const clusterFaults: Readonly<Record<string, Mutation>> = {

@@ -75,4 +75,4 @@ const needless: readonly NeedlessRead[] = [
 ];
 
 export const isNeedless = (rule: string, kind: string): boolean =>
-  needless.some((one) => one.rule.test(rule) && one.kind.test(kind));
+  needless.some((entry) => entry.rule.test(rule) && entry.kind.test(kind));

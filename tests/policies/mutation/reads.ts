@@ -32,10 +32,10 @@ const unknownAt = (value: unknown, [key, ...rest]: readonly string[]): unknown =
 
 /** The program with one unknown property. */
 const withUnknown = (program: Program, { subject, side, path }: Read): Program =>
-  program.map((one): Subject =>
-    one.type === subject.type && one.name === subject.name
-      ? { ...one, [side]: unknownAt(one[side] ?? {}, path) as Record<string, unknown> }
-      : one,
+  program.map((candidate): Subject =>
+    candidate.type === subject.type && candidate.name === subject.name
+      ? { ...candidate, [side]: unknownAt(candidate[side] ?? {}, path) as Record<string, unknown> }
+      : candidate,
   );
 
 /**

@@ -193,13 +193,15 @@ describe("monthly-cost-is-shown", () => {
       changed: { serverType: "ccx33", location: "fsn1", labels: { [orderedOn]: "2026-01-03" } },
       what: "server a (ccx33 in fsn1, ordered 2026-01-03)",
     },
-  ])("refuses $of without a price, and lists it first", async (one) => {
-    const { shown, budget } = await run([vps("a", one.changed)]);
+  ])("refuses $of without a price, and lists it first", async (example) => {
+    const { shown, budget } = await run([vps("a", example.changed)]);
     const [headline = "", next = ""] = shown.violations.join().split("\n");
 
     expect(headline).toContain("at least 0.50 EUR a month, net; headroom at most 154.50");
-    expect(next).toBe(`NO PRICE, not in the sum and not checked against the budget: ${one.what}`);
-    const [key] = /\w+ in \w+/.exec(one.what) ?? [];
+    expect(next).toBe(
+      `NO PRICE, not in the sum and not checked against the budget: ${example.what}`,
+    );
+    const [key] = /\w+ in \w+/.exec(example.what) ?? [];
     expect(budget.violations).toEqual([
       expect.stringMatching(`^server 'a': has no price as ${key}.* serverEuros: {${key}: <EUR`),
     ]);

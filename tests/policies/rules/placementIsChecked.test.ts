@@ -9,8 +9,8 @@ const patch = (text: string): Subject => ({
   ...configuration("own", [text]),
   parent: nodeOf("own"),
 });
-const messages = async (rule: typeof placementIsChecked, one: Subject) =>
-  (await violationsOf(rule, [...compliantCluster, one])).violations;
+const messages = async (rule: typeof placementIsChecked, subject: Subject) =>
+  (await violationsOf(rule, [...compliantCluster, subject])).violations;
 
 describe("a way to add or move a pod or a node", () => {
   it.each<[string, (placed: object) => object]>([
@@ -19,7 +19,7 @@ describe("a way to add or move a pod or a node", () => {
     ["postgresql.cnpg.io/v1:Pooler", (spec) => ({ template: { spec } })],
     ["k8s.mariadb.com/v1alpha1:MaxScale", (spec) => spec],
     ["monitoring.coreos.com/v1:Alertmanager", (spec) => spec],
-    ["operator.knative.dev/v1beta1:KnativeServing", (one) => ({ workloads: [one] })],
+    ["operator.knative.dev/v1beta1:KnativeServing", (placement) => ({ workloads: [placement] })],
     [
       "pkg.crossplane.io/v1beta1:DeploymentRuntimeConfig",
       (spec) => ({ deploymentTemplate: { spec: { template: { spec } } } }),
@@ -87,8 +87,8 @@ describe("a way to add or move a pod or a node", () => {
     { type: "proxmoxve:cloned/vm:Vm", name: "own" },
     { type: "hcloud:index/server:Server", name: "own", inputs: { userData: "version: v1alpha1" } },
     { type: "command:local:Command", name: "own" },
-  ])("is named as unchecked for $type", async (one) => {
-    expect(await messages(placementIsChecked, one)).toEqual([
+  ])("is named as unchecked for $type", async (subject) => {
+    expect(await messages(placementIsChecked, subject)).toEqual([
       expect.stringMatching(/'own'.*is unchecked/),
     ]);
   });

@@ -9,14 +9,14 @@ const route = (spec: object, kind = "HTTPRoute") => [
   manifest(`gateway.networking.k8s.io/v1:${kind}`, "web", { spec }, "apps"),
 ];
 
-it.each(Object.entries(routeCases))("the pack judges %s as the table", async (_, one) => {
-  const stops = await violationsOf(routesCanBeLoaded, route(one.spec));
-  const advises = await violationsOf(routesStayLoadable, route(one.spec));
+it.each(Object.entries(routeCases))("the pack judges %s as the table", async (_, routeCase) => {
+  const stops = await violationsOf(routesCanBeLoaded, route(routeCase.spec));
+  const advises = await violationsOf(routesStayLoadable, route(routeCase.spec));
 
   expect([
     ...stops.violations.map(() => "stops"),
     ...advises.violations.map(() => "advises"),
-  ]).toEqual(one.pack === "accepts" ? [] : [one.pack]);
+  ]).toEqual(routeCase.pack === "accepts" ? [] : [routeCase.pack]);
 });
 
 const paused =
