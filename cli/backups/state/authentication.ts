@@ -87,14 +87,14 @@ export function authenticates(
   const key = keyOf(archive.state, keys);
   if (key === undefined) {
     if (saltOf(archive.state) === "") return false;
-    throw new BackupError(
-      "cannot be authenticated: missing or incorrect passphrase, or the backup is forged. Nothing was changed",
+    throw BackupError.beforeAnyChange(
+      "cannot be authenticated: missing or incorrect passphrase, or the backup is forged",
       "Set PULUMI_CONFIG_PASSPHRASE, or correct the sheet, to the passphrase from the time of the backup. On the sheet, spaces at its ends need double quotes around it",
     );
   }
   if (timingSafeEqual(Buffer.from(archive.hmac), Buffer.from(hmacOf(text, key)))) return true;
-  throw new BackupError(
-    "is forged: the key of this stack has not authenticated it. Nothing was changed",
+  throw BackupError.beforeAnyChange(
+    "is forged: the key of this stack has not authenticated it",
     "somebody else can write to this storage, so rotate its key",
   );
 }

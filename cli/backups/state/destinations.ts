@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import path from "node:path";
 import { messageOf } from "../../../config/base/messageOf";
-import { BackupError } from "../../stack/bucket/backupError";
+import { BackupError, summaryOf } from "../../stack/bucket/backupError";
 import type { BucketClient, KeyedFolder } from "../../stack/bucket/bucket";
 import type { StackContext } from "../../stack/context";
 import { projectName } from "../../stack/project/pulumiFiles";
@@ -69,17 +69,19 @@ export type ListedBackup = StoredBackup & { readonly destination: Destination };
 
 /** The backups at all destinations that answer, oldest first, and the errors of the others. */
 export async function listBackups({ all, problems }: Destinations) {
-  const errors = [...problems];
+  const [errors, summaries] = [[...problems], [...problems]];
   const lists = await Promise.all(
     all.map(async (destination): Promise<readonly ListedBackup[]> => {
       const backups = await destination.store.list().catch((error: unknown) => {
         errors.push(messageOf(error));
+        summaries.push(summaryOf(error));
         return [];
       });
       return backups.map((backup) => ({ ...backup, destination }));
     }),
   );
-  return { backups: lists.flat().toSorted((a, b) => a.time.getTime() - b.time.getTime()), errors };
+  const backups = lists.flat().toSorted((a, b) => a.time.getTime() - b.time.getTime());
+  return { backups, errors, summaries };
 }
 
 /** The verified backups of the context's stack, oldest first. @throws BackupError if a destination fails */

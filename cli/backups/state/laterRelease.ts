@@ -15,8 +15,11 @@ export class LaterReleaseError extends BackupError {
       ? `git fetch ${url} ${commit} && git checkout ${commit}`
       : `npm install ${allowGitOption} --prefix . ${shellWord(source)}`;
     const way = source === "" ? "see docs/releases.md" : command;
+    const summary = `the backup needs hybrid ${version} or later, got ${runningVersion()}`;
     super(
-      `the backup needs hybrid ${version} or later, got ${runningVersion()}. Nothing was changed. Fix: install that release, then repeat the command:\n  ${way}`,
+      `${summary}. Nothing was changed`,
+      `install that release, then repeat the command:\n  ${way}`,
+      { summary },
     );
   }
 }

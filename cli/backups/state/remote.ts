@@ -119,11 +119,12 @@ export class Remote {
 
   readonly #fail = (error: unknown): never => {
     if (!(error instanceof RcloneError))
-      throw error instanceof UnavailableError ? new BackupError(error.message) : error;
+      throw error instanceof UnavailableError ? new BackupError(error.problem, error.fix) : error;
     if (this.keyFix !== undefined && isKeyRefused(error)) {
       const code = /\b([A-Z][a-z]+){2,}(?<!StatusCode)(?=: )/.exec(error.reason)?.[0];
-      throw new BackupError(
-        `the bucket '${this.root}' refuses the key${code ? `, got ${code}` : ""}.\nFix: ${this.keyFix}`,
+      throw BackupError.withAdvice(
+        `the bucket '${this.root}' refuses the key${code ? `, got ${code}` : ""}`,
+        `.\nFix: ${this.keyFix}`,
       );
     }
     const [kind, fix] = this.isBucket
@@ -132,8 +133,9 @@ export class Remote {
           "remote",
           `correct the remote until this command works: rclone lsf ${shellWord(this.root)}`,
         ];
-    throw new BackupError(
-      `the ${kind} '${this.root}' rejected 'rclone ${error.verb}':\n${error.output}\nFix: ${fix}`,
+    throw BackupError.withAdvice(
+      `the ${kind} '${this.root}' rejected 'rclone ${error.verb}':\n${error.output}`,
+      `\nFix: ${fix}`,
     );
   };
 }

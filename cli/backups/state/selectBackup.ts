@@ -62,7 +62,9 @@ export async function selectStateBackup(
   const verified = listed.backups.filter(({ isVerified }) => isVerified);
   const backups = verified.filter((one) => one.project === project && one.stack === stack);
   if (listed.errors.length > 0 && backups.length === 0)
-    throw new BackupError(listed.errors.join("\n"));
+    throw new BackupError(listed.errors.join("\n"), undefined, {
+      summary: listed.summaries.join("\n"),
+    });
   for (const error of listed.errors)
     log(`warning: a place that was not searched can have a newer backup: ${error}`);
   const earlier = backups.filter(({ time }) => time <= at);
@@ -70,23 +72,25 @@ export async function selectStateBackup(
   if (selected !== undefined) return selected;
   const [oldest] = backups;
   if (oldest !== undefined) {
-    throw new BackupError(
-      [
-        `'${stack}' has no backup from ${at.toISOString()} or earlier. Its backups are:`,
-        ...backups.map(formatBackup),
-        `Fix: select one with --at, for example: ${command} --at ${oldest.time.toISOString()}`,
-      ].join("\n"),
+    const title = `'${stack}' has no backup from ${at.toISOString()} or earlier. Its backups are:`;
+    throw BackupError.withAdvice(
+      [title, ...backups.map(formatBackup)].join("\n"),
+      `\nFix: select one with --at, for example: ${command} --at ${oldest.time.toISOString()}`,
     );
   }
   const others = [...new Set(verified.map((one) => `${one.project}/${one.stack}`))];
   const [root = ""] = roots;
   const otherStack = others[0]?.split("/")[1];
-  throw new BackupError(
-    otherStack === undefined
-      ? `'${root}' contains no backups. Fix: ${sources.all[0]?.store.isBucket ? "check the bucket and the prefix" : `check the remote with: rclone lsf --recursive ${shellWord(root)}`}`
-      : `'${root}' has no backup of ${project}/${stack}, only of ${others.join(", ")}.\n` +
-          "Fix, if the stack was renamed: restore it under its old name, then rename it:\n" +
-          `  hybrid state restore --stack ${otherStack}\n  pulumi stack rename ${stack} --stack ${otherStack}`,
+  if (otherStack === undefined) {
+    const fix = sources.all[0]?.store.isBucket
+      ? "check the bucket and the prefix"
+      : `check the remote with: rclone lsf --recursive ${shellWord(root)}`;
+    throw new BackupError(`'${root}' contains no backups`, fix);
+  }
+  throw BackupError.withAdvice(
+    `'${root}' has no backup of ${project}/${stack}, only of ${others.join(", ")}`,
+    ".\nFix, if the stack was renamed: restore it under its old name, then rename it:\n" +
+      `  hybrid state restore --stack ${otherStack}\n  pulumi stack rename ${stack} --stack ${otherStack}`,
   );
 }
 
@@ -112,10 +116,15 @@ export async function readBackup(
         `is corrupted: it contains ${project}/${stack} of ${time.toISOString()}`,
       );
     if (isAuthentic(archive, keys) || !store.isBucket) return archive;
-    throw new BackupError(
-      archive.hmac === undefined
-        ? "is forged: it is not authenticated, and hybrid writes no such backup to the bucket. Nothing was changed. Fix: rotate the key of the bucket"
-        : "cannot be authenticated without the 'authenticationKey' of the sheet, or it is forged. Nothing was changed. Fix: hybrid state fetch",
+    if (archive.hmac === undefined) {
+      throw BackupError.beforeAnyChange(
+        "is forged: it is not authenticated, and hybrid writes no such backup to the bucket",
+        "rotate the key of the bucket",
+      );
+    }
+    throw BackupError.beforeAnyChange(
+      "cannot be authenticated without the 'authenticationKey' of the sheet, or it is forged",
+      "hybrid state fetch",
     );
   } catch (error) {
     if (error instanceof WrongIdentityError) {
@@ -129,6 +138,8 @@ export async function readBackup(
     throw new BackupError(
       `${backup.path}: ${error.message}\n` +
         `To restore the previous backup: ${command} --at ${before}`,
+      undefined,
+      { summary: `${backup.path}: ${error.summary}` },
     );
   }
 }

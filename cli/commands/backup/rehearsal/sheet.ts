@@ -6,6 +6,7 @@ import { collectSheet } from "../../../backups/sheet/collect";
 import { storedSheet } from "../../../backups/sheet/sheet";
 import { fetchArchive } from "../../../backups/state/fetchProject";
 import { maximumTime } from "../../../base/time";
+import { summaryOf } from "../../../stack/bucket/backupError";
 import type { StackContext } from "../../../stack/context";
 import { identityFile } from "../../../stack/passphrase";
 import { generationOf } from "../../../stack/state/generation";
@@ -16,7 +17,10 @@ export async function sheetTest(context: StackContext): Promise<Partial<Holder> 
   const stored = storedSheet(directory, stack);
   const sheet =
     stored ??
-    (await collectSheet(context, identityFile(directory)).then((one) => one.sheet, messageOf));
+    (await collectSheet(context, identityFile(directory)).then(
+      (collected) => collected.sheet,
+      messageOf,
+    ));
   if (typeof sheet === "string") return sheet;
   if (sheet.identity === undefined) return "keys/ has neither the sheet nor its age identity";
   const source = stored ? `keys/${stack}.sheet.txt` : "the keys of the project";
@@ -33,7 +37,7 @@ export async function sheetTest(context: StackContext): Promise<Partial<Holder> 
         context.interruption.throwIfAborted();
         // The fixes of a restore do not apply to a cluster that runs.
         throw new FixableError(
-          `${source}: ${messageOf(error).replace(/\.?\s+(Fix\b|To restore |Nothing was changed)[^]*/, "")}`,
+          `${source}: ${summaryOf(error).replace(/\.$/, "")}`,
           "if the key is revoked, set hybrid:backupAccessKeyId and hybrid:backupSecretKey, and run 'hybrid up'. Then: hybrid backup state && hybrid sheet --save",
         );
       });
