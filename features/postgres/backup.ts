@@ -154,6 +154,6 @@ async function find(context: BackupContext, owner?: string): Promise<readonly Ho
     .map(([name, cluster]) => holderOf({ context, own, bucket, store }, cluster, name));
 }
 
-const searches: readonly HolderSearch[] = [{ what: "databases", find }];
+const searches: readonly HolderSearch[] = [{ what: "databases", findsDatabases: true, find }];
 
 export default searches;

@@ -127,6 +127,8 @@ export interface Holder {
 export interface HolderSearch {
   /** What it looks for, such as `buckets`. */
   readonly what: string;
+  /** Its holders are the databases of applications. A restore asks it for the holder of a database. */
+  readonly findsDatabases?: true;
   /**
    * The holders that have a destination for their backups. It changes nothing, and starts no pod.
    *

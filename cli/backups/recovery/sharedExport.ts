@@ -169,6 +169,20 @@ function mayBeLost({ from, place, isFormer }: Match, loss: Loss, target: Setting
   return fate === "lost" || fate === "missing" || (former !== "survived" && former !== "silent");
 }
 
+/* The lines of `Recovery.withoutBackup` about a lost share. The record of a restore stores them as text. */
+const wholeShareLine = (share: string): string => `the share ${share}`;
+const otherDirectoriesLine = (share: string): string =>
+  `the other directories of the share ${share}`;
+
+/** What still starts empty after a backup is written to a place: a whole share, or a directory of it. */
+function emptyAfterWriting(place: string, withoutBackup: readonly string[]): readonly string[] {
+  const [share = "", ...directory] = place.split("/");
+  const [whole, rest] = [wholeShareLine(share), otherDirectoriesLine(share)];
+  if (directory.length === 0)
+    return withoutBackup.filter((line) => line !== whole && line !== rest);
+  return withoutBackup.map((line) => (line === whole ? rest : line));
+}
+
 /** Adds the backups of shares to a plan. It writes those that their machines have lost, and names what has no backup. */
 export function withShares(
   recovery: Recovery,
@@ -201,7 +215,7 @@ export function withShares(
   }
   const withoutBackup = machineSharesOf(target)
     .filter((one) => fateOf(loss, one) === "lost")
-    .map((one) => `the share ${placeOf(one)}`);
+    .map((share) => wholeShareLine(placeOf(share)));
   return savedExports
     .filter(
       ({ part, isAmbiguous }) => !isAmbiguous && fateOf(loss, shareOfPart(target, part)) === "lost",
@@ -241,13 +255,10 @@ export function withLostExport(recovery: Recovery, saved: SavedExport): Recovery
     if (one.name === namespace) return { ...one, parts: [...one.parts, part] };
     return waits(one.name) ? { ...one, exportsOf: [...(one.exportsOf ?? []), namespace] } : one;
   });
-  const lack = `the share ${part.place ?? ""}`;
   return {
     ...recovery,
     waiting,
-    withoutBackup: recovery.withoutBackup
-      .filter((line) => !line.endsWith(lack))
-      .map((line) => (lack.startsWith(`${line}/`) ? `the other directories of ${line}` : line)),
+    withoutBackup: emptyAfterWriting(part.place ?? "", recovery.withoutBackup),
     namespaces: [...recovery.namespaces, ...creates.namespaces],
     claims: [...recovery.claims, ...creates.claims],
   };

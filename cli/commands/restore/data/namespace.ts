@@ -225,12 +225,13 @@ export class NamespaceRestore {
         throw new FixableError(`${owner}: has no bucket in the stack file`, "give it one again");
       }
       case "database": {
-        const searches = searchesOf(context.settings).filter(({ what }) => what === "databases");
+        const searches = searchesOf(context.settings).filter(
+          ({ findsDatabases }) => findsDatabases,
+        );
         const { holders, failures } = await findHolders(context, [owner], searches);
         if (holders.length > 0) return holders.map((holder) => ({ holder }));
-        throw new Error(
-          failures[0] ?? `${owner}: its database is not deployed. Fix: hybrid status`,
-        );
+        if (failures[0] !== undefined) throw new Error(failures[0]);
+        throw new FixableError(`${owner}: its database is not deployed`, "hybrid status");
       }
     }
   }
