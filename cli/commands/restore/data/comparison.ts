@@ -32,7 +32,7 @@ export async function claimIds(
   { cluster }: DataContext,
   namespace: string,
   part: LostPart,
-  all?: ReadonlyMap<string, PersistentVolumeClaim>,
+  all?: ClaimsByName,
 ): Promise<string> {
   const names = part.kind === "claim" && !part.isShared ? [part.name] : (part.claims ?? []);
   const path = `/api/v1/namespaces/${namespace}/persistentvolumeclaims`;
@@ -42,19 +42,30 @@ export async function claimIds(
   return claims.map((claim) => uidOf(claim ?? {})).join();
 }
 
-/** Each surviving disk with its claim, once Kubernetes has had the time to bind that. */
-function bindings({ cluster, wait }: DataContext, { recovery, differing }: RestoreRecord) {
+type ClaimsByName = ReadonlyMap<string, PersistentVolumeClaim>;
+
+async function listClaims({ cluster }: DataContext): Promise<ClaimsByName> {
+  const claims: readonly PersistentVolumeClaim[] = await cluster.list(storagePaths.claims);
+  return new Map(claims.map((claim) => [qualifiedName(claim), claim]));
+}
+
+/** All claims, once Kubernetes has had the time to bind those of the surviving disks. */
+function settledClaims(
+  context: DataContext,
+  { recovery, differing }: RestoreRecord,
+): Promise<ClaimsByName> {
+  if (recovery.volumes.length === 0) return listClaims(context);
+  const { wait } = context;
   const limit = wait.clock.milliseconds() + bindingSeconds * 1_000;
-  const look = async () => {
-    const claims = recovery.volumes.length > 0 ? await cluster.list(storagePaths.claims) : [];
-    const all = recovery.volumes.map((volume) => {
-      const id = claimOfVolume(volume);
-      return { id, volume, claim: claims.find((one) => qualifiedName(one) === id) };
-    });
-    const pending = all.find(
-      ({ id, claim }) => claim && !volumeNameOf(claim) && !differing.includes(id),
-    );
-    return pending && wait.clock.milliseconds() < limit ? new NotYet(pending.id) : all;
+  const look = async (): Promise<ClaimsByName | NotYet> => {
+    const claims = await listClaims(context);
+    const isBinding = (id: string): boolean => {
+      const claim = claims.get(id);
+      return claim !== undefined && volumeNameOf(claim) === "" && !differing.includes(id);
+    };
+    const pending = recovery.volumes.map(claimOfVolume).find(isBinding);
+    const waits = pending !== undefined && wait.clock.milliseconds() < limit;
+    return waits ? new NotYet(pending) : claims;
   };
   return wait.until(look, { what: "the claims of the surviving disks", seconds: 300 });
 }
@@ -74,7 +85,10 @@ export async function compareClaims(
   const [before, notes] = [record.differing, new Array<string>()];
   const differences: { name: string; cause: string; claims: readonly string[] }[] = [];
   const differing: string[] = [];
-  for (const { id, volume, claim } of await bindings(context, record)) {
+  const all = await settledClaims(context, record);
+  for (const volume of record.recovery.volumes) {
+    const id = claimOfVolume(volume);
+    const claim = all.get(id);
     const step = `other-disk.${nameOf(volume)}`;
     if (claim === undefined) {
       await offerDisk(context, volume);
@@ -92,8 +106,6 @@ export async function compareClaims(
       }
     }
   }
-  const listed = await context.cluster.list(storagePaths.claims);
-  const all = new Map(listed.map((claim) => [qualifiedName(claim), claim]));
   for (const { name, parts } of record.recovery.waiting) {
     for (const part of parts) {
       const written = record.textOf(claimsStep(name, part));
