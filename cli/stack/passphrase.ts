@@ -31,6 +31,8 @@ const fileVariable = `${variable}_FILE`;
 /**
  * The value of the shell once another passphrase has replaced it, by the stack's file in `keys/`. It can be that of
  * an older backup. It can also be that of another stack, so no variable passes it on to a program.
+ *
+ * It belongs to the process, as the variable that it was taken from does: a context that is opened later needs it too.
  */
 const replacedPassphrases = new Map<string, string>();
 

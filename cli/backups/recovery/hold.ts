@@ -75,8 +75,13 @@ async function deleteFormer(
   await waitUntil(context, isGone, `the deletion of ${path}`, "remove its finalizers");
 }
 
-/** No driver can detach a disk that is gone, so none would remove its finalizer. */
-async function forgetVolume(context: DataContext, name: string): Promise<void> {
+/**
+ * Deletes the PersistentVolume of a disk that is gone, and its attachments. No driver would remove their finalizers.
+ *
+ * The deletion comes first: Kubernetes adds its finalizer again to a volume that is not deleted yet. A driver may so
+ * also begin to detach the disk, which `forgetAttachment` prevents for a disk that must stay attached.
+ */
+async function deleteLostVolume(context: DataContext, name: string): Promise<void> {
   const paths = (await context.cluster.findAll(attachmentsPath))
     .filter((attachment) => attachedVolumeOf(attachment) === name)
     .map((attachment) => `${attachmentsPath}/${nameOf(attachment)}`);
@@ -120,7 +125,7 @@ export async function createClaim(
 async function replaceVolume(context: DataContext, chosen: PersistentVolume): Promise<void> {
   const path = `/api/v1/persistentvolumes/${nameOf(chosen)}`;
   if (!hasSameDisk((await context.cluster.find(path)) ?? {}, chosen)) {
-    await forgetVolume(context, nameOf(chosen));
+    await deleteLostVolume(context, nameOf(chosen));
     await waitUntilGone(context, path, "it has finalizers");
   }
   await offerDisk(context, chosen);
@@ -156,7 +161,7 @@ async function replaceClaims(
       }),
     );
     const chosen = recovery.volumes.find((volume) => nameOf(volume) === claim.volume);
-    await (chosen ? replaceVolume(context, chosen) : forgetVolume(context, claim.volume));
+    await (chosen ? replaceVolume(context, chosen) : deleteLostVolume(context, claim.volume));
     const parts = recovery.waiting.find((one) => one.name === namespace)?.parts ?? [];
     // One with a backup of its own returns with that, when its node does.
     if (claim.isReplica || parts.some((part) => part.name === name)) continue;
