@@ -25,10 +25,11 @@ export function findPassphrase(
   if (first === undefined) return undefined;
   const { name: source, usual: text } = first;
   if (text === undefined) {
+    const file = env[source] ?? "";
+    if (!existsSync(file)) throw new UsageError(`${source}: names no file`, `unset ${source}`);
     throw new UsageError(
-      existsSync(env[source] ?? "")
-        ? `${source}: expected a file with text in UTF-8, got "${env[source]}". Fix: save it as UTF-8, or unset ${source}`
-        : `${source}: names no file. Fix: unset ${source}`,
+      `${source}: expected a file with text in UTF-8, got "${file}"`,
+      `save it as UTF-8, or unset ${source}`,
     );
   }
   if (text !== "") return { text, source };

@@ -75,9 +75,13 @@ export function selectStack(directory: string, given?: string, env = process.env
   const names = ownStacks(directory);
   const stack = given ?? defaultStack(directory, names, env);
   if (stack !== "") return stack;
+  if (names.length === 0)
+    throw new UsageError(
+      `--stack: missing, and ${directory} has no stack file`,
+      "hybrid init, or --stack <name>",
+    );
   throw new UsageError(
-    names.length === 0
-      ? `--stack: missing, and ${directory} has no stack file. Fix: hybrid init, or --stack <name>`
-      : `--stack: missing, and no stack is selected. Fix: --stack <name>, with one of ${names.join(", ")}; or 'pulumi stack select <name>'`,
+    "--stack: missing, and no stack is selected",
+    `--stack <name>, with one of ${names.join(", ")}; or 'pulumi stack select <name>'`,
   );
 }

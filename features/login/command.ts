@@ -1,3 +1,4 @@
+import { FixableError } from "../../config/base/fixableError";
 import { exitCodes, UsageError } from "../../cli/base/command/exitCodes";
 import { execWithInput } from "../../cli/stack/cluster/execWithInput";
 import type { FeatureInvocation } from "../../cli/stack/featureCommand";
@@ -31,9 +32,11 @@ async function runFor(
   );
   interruption.throwIfAborted();
   if (code === 0) return { username, output: stdout.trim(), origin: `https://${own.hostname}` };
-  throw new Error(
-    /^(username|hybrid:login): .*/m.exec(stderr)?.[0] ??
-      `login: Authentik is not reachable: ${stderr.trim()}. Fix: run 'hybrid up'. The lab runs no containers, so it has no accounts`,
+  const refusal = /^(username|hybrid:login): .*/m.exec(stderr)?.[0];
+  if (refusal !== undefined) throw new Error(refusal);
+  throw new FixableError(
+    `login: Authentik is not reachable: ${stderr.trim()}`,
+    "run 'hybrid up'. The lab runs no containers, so it has no accounts",
   );
 }
 

@@ -1,6 +1,7 @@
 import { appsIn } from "../../../config/model/apps/resolved";
 import { directoryIn, placeOf, sharedDirectoriesOf } from "../../../config/model/apps/shares";
 import { messageOf } from "../../../config/base/messageOf";
+import { FixableError } from "../../../config/base/fixableError";
 import type { Settings } from "../../../config/sections/settings";
 import type { Backup } from "../data/holder";
 import { secondsText } from "../data/text";
@@ -149,10 +150,11 @@ export async function acceptEarlyEnd(
   { time, gap }: Backup,
   confirm: MomentOptions["confirm"],
 ): Promise<void> {
-  const cause = `${title}: can be restored only up to ${secondsText(time)}, because ${gap ?? "its archive has lost files since the plan"}.`;
-  if (await confirm?.(`${cause} Restore it to that time?`)) return;
-  throw new Error(
-    `${cause} Fix: put the missing files back into the bucket, or accept that time in a terminal, without --yes`,
+  const cause = `${title}: can be restored only up to ${secondsText(time)}, because ${gap ?? "its archive has lost files since the plan"}`;
+  if (await confirm?.(`${cause}. Restore it to that time?`)) return;
+  throw new FixableError(
+    cause,
+    "put the missing files back into the bucket, or accept that time in a terminal, without --yes",
   );
 }
 
