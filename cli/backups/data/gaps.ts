@@ -26,34 +26,70 @@ const holderKinds: Partial<Record<DataEntry["kind"], Holder["kind"]>> = {
   bucket: "bucket",
 };
 
+const ownerOf = ({ kind, namespace }: DataEntry): string | undefined =>
+  parts.includes(kind) ? kind : namespace;
+
+/** Compares the inventory of a stack file with the holders of its cluster. */
+class GapSearch {
+  readonly #apps: readonly string[];
+  /** The claims through which the program backs up shared directories. */
+  readonly #savedClaims: readonly string[];
+
+  /** @param holders undefined if they are unknown */
+  public constructor(
+    settings: Settings,
+    private readonly holders: readonly Holder[] | undefined,
+  ) {
+    this.#apps = appsIn(settings).map(({ name }) => name);
+    this.#savedClaims = savedDirectoriesOf(settings).map(savedClaimName);
+  }
+
+  /** Why an entry has no backup; undefined if it has one, or may have one. */
+  public reasonFor(entry: DataEntry): string | undefined {
+    const { backup } = entry;
+    if (backup.by === "nothing") return this.#isSavedAnyway(entry) ? undefined : backup.reason;
+    if (this.holders === undefined || !this.#mustHaveData(entry)) return undefined;
+    return this.#hasHolder(entry) ? undefined : notDeployed;
+  }
+
+  /** Whether it has a backup that the stack file does not show. */
+  #isSavedAnyway(entry: DataEntry): boolean {
+    const { holders = [] } = this;
+    // backup.yaml is no part of the stack file.
+    if (entry.kind === "state" && this.#hasHolder(entry)) return true;
+    const isOptedIn = (holder: Holder): boolean =>
+      holder.isExport === true && !holder.isOptedOut && !this.#isOfSavedClaim(holder);
+    return entry.name.endsWith(otherDirectories) && holders.some(isOptedIn);
+  }
+
+  /** A tenant or a chart may have no data at all. */
+  #mustHaveData({ kind, namespace = "" }: DataEntry): boolean {
+    return parts.includes(kind) || kind === "directory" || this.#apps.includes(namespace);
+  }
+
+  #hasHolder(entry: DataEntry): boolean {
+    const { holders = [] } = this;
+    const kind = holderKinds[entry.kind] ?? "snapshot";
+    const own = holders.filter((holder) => holder.owner === ownerOf(entry) && holder.kind === kind);
+    if (entry.kind === "directory") return own.some((holder) => this.#isOfSavedClaim(holder));
+    return own.length > 0;
+  }
+
+  #isOfSavedClaim({ name = "" }: Holder): boolean {
+    return this.#savedClaims.includes(name);
+  }
+}
+
 /**
  * The entries of the inventory without a backup.
  *
  * @param holders all that the cluster has; undefined if they are unknown
  */
 export function gapsOf(settings: Settings, holders: readonly Holder[] | undefined): readonly Gap[] {
-  const apps = appsIn(settings).map(({ name }) => name);
-  const saved = savedDirectoriesOf(settings).map(savedClaimName);
-  return inventoryOf(settings).flatMap(({ name, kind, namespace, backup }): readonly Gap[] => {
-    const owner = parts.includes(kind) ? kind : namespace;
-    const isFound = holders?.some(
-      (one) =>
-        one.owner === owner &&
-        one.kind === (holderKinds[kind] ?? "snapshot") &&
-        (kind !== "directory" || saved.includes(one.name ?? "")),
-    );
-    if (backup.by === "nothing") {
-      // backup.yaml is no part of the stack file.
-      if (kind === "state" && isFound) return [];
-      const isOptedIn = holders?.some(
-        (one) => one.isExport && !one.isOptedOut && !saved.includes(one.name ?? ""),
-      );
-      if (name.endsWith(otherDirectories) && isOptedIn) return [];
-      return [{ owner, name, reason: backup.reason }];
-    }
-    // A tenant or a chart may have no data at all.
-    const isCertain = parts.includes(kind) || apps.includes(owner ?? "") || kind === "directory";
-    return isCertain && isFound === false ? [{ owner, name, reason: notDeployed }] : [];
+  const search = new GapSearch(settings, holders);
+  return inventoryOf(settings).flatMap((entry) => {
+    const reason = search.reasonFor(entry);
+    return reason === undefined ? [] : [{ owner: ownerOf(entry), name: entry.name, reason }];
   });
 }
 

@@ -90,11 +90,13 @@ export async function storedData(
   return found.flat();
 }
 
+function newestAgeOf({ newest, failure }: StoredData): string {
+  if (newest) return ageOf(newest);
+  return failure === undefined ? "none" : "unknown";
+}
+
 export const ageRows = (all: readonly StoredData[]): readonly (readonly string[])[] =>
-  all.map(({ name, newest, failure }) => [
-    name.replace(/(.*)\.buckets$/, "buckets of $1"),
-    newest ? ageOf(newest) : failure === undefined ? "none" : "unknown",
-  ]);
+  all.map((data) => [data.name.replace(/(.*)\.buckets$/, "buckets of $1"), newestAgeOf(data)]);
 
 /** One cause for each setting whose bucket is unreadable. */
 export const unreadableBuckets = (all: readonly StoredData[]): readonly string[] =>

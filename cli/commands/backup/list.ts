@@ -13,11 +13,8 @@ function summaryRow({ holder, result }: Listed): readonly string[] {
   if (result === undefined) return [...name, "unknown"];
   const [newest, oldest] = [regularOf(result).at(-1), result[0]];
   if (newest === undefined || oldest === undefined) return [...name, "none yet"];
-  const note = holder.isContinuous
-    ? "and every moment since the oldest"
-    : newest.isIncomplete
-      ? "incomplete"
-      : "";
+  const ofNewest = newest.isIncomplete ? "incomplete" : "";
+  const note = holder.isContinuous ? "and every moment since the oldest" : ofNewest;
   return [
     ...name,
     ageOf(newest),

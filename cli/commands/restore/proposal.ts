@@ -4,7 +4,7 @@ import { totalEuros } from "../../../config/model/cost/bill";
 import type { Change } from "../../../config/problems/fix";
 import { locationOf } from "../../../config/model/nodes/labels";
 import { hostOf, isOwnMachine } from "../../../config/model/nodes/topology";
-import type { Settings } from "../../../config/sections/settings";
+import type { NodeSettings, Settings } from "../../../config/sections/settings";
 import type { RestoreJournal } from "../../backups/loss/journal";
 import { table, titledTable } from "../../base/terminal/table";
 import { billOf } from "../../deploy/cost/monthlyCost";
@@ -15,6 +15,12 @@ import { recoveryText } from "../../backups/recovery/text";
 import type { Outlook } from "./outlook";
 import { stateOf } from "./silentNodes";
 import { editLines, type StackEdits } from "./stackEdits";
+
+function machineText(node: NodeSettings, sites: Settings["sites"]): string {
+  if (node.site === "vps") return `${node.serverType} in ${locationOf(node, sites)}`;
+  if (node.machine === undefined) return `VM ${node.vmId} on ${hostOf(node, sites)}`;
+  return `node on your machine at ${node.address}`;
+}
 
 /** What the owner confirms. */
 export interface Proposal {
@@ -64,12 +70,7 @@ export function proposalText(
         "stays",
         journal.isNewCluster ? "restarts, and joins the new cluster" : "",
       ];
-    const machine =
-      node.site === "vps"
-        ? `${node.serverType} in ${locationOf(node, sites)}`
-        : node.machine === undefined
-          ? `VM ${node.vmId} on ${hostOf(node, sites)}`
-          : `node on your machine at ${node.address}`;
+    const machine = machineText(node, sites);
     return [node.name, journal.lostNodes.includes(node.name) ? "lost" : "new", `a new ${machine}`];
   });
   const lines = editLines(edits);

@@ -13,22 +13,40 @@ import type { MachineView } from "./ownMachines";
 
 /* What has become of the shares on machines. The state has their former places, and the stack file their next ones. */
 
-/** Undefined if no machine can tell. */
-function exists(
-  { node, filesystem }: MachineShare,
+type Presence = "present" | "absent" | "unknown";
+
+const viewOf = (share: MachineShare, views: readonly MachineView[]): MachineView | undefined =>
+  views.find(({ node }) => node.name === share.node);
+
+/** For a share with a disk of its own. Any machine can have that disk. */
+function presenceOfDisk(
+  filesystem: string,
+  own: MachineView | undefined,
   views: readonly MachineView[],
-): boolean | undefined {
-  const view = views.find((one) => one.node.name === node);
-  if (filesystem !== undefined) {
-    if (views.some(({ answer }) => "disks" in answer && fileSystemOf(answer, filesystem)))
-      return true;
-    return view && "cause" in view.answer ? undefined : false;
-  }
-  const { volumes = [] } = view ?? {};
-  if (typeof volumes === "string") return volumes === "all" || undefined;
-  if (volumes.length === 0) return false;
+): Presence {
+  const hasDisk = ({ answer }: MachineView): boolean =>
+    "disks" in answer && fileSystemOf(answer, filesystem) !== undefined;
+  if (views.some(hasDisk)) return "present";
+  const isSilent = own !== undefined && "cause" in own.answer;
+  return isSilent ? "unknown" : "absent";
+}
+
+/** For a share that is a directory beside the volumes of its machine. */
+function presenceOfDirectory(own: MachineView | undefined): Presence {
+  if (own === undefined) return "absent";
+  const { volumes } = own;
+  if (volumes === "all") return "present";
+  if (volumes === "unknown") return "unknown";
+  if (volumes.length === 0) return "absent";
   // A node creates the directory again, so only a volume beside it shows that the partition is the former one.
-  return volumes.some((name) => name.startsWith("pvc-")) || undefined;
+  const hasVolume = volumes.some((name) => name.startsWith("pvc-"));
+  return hasVolume ? "present" : "unknown";
+}
+
+function presenceOf(share: MachineShare, views: readonly MachineView[]): Presence {
+  const own = viewOf(share, views);
+  if (share.filesystem === undefined) return presenceOfDirectory(own);
+  return presenceOfDisk(share.filesystem, own, views);
 }
 
 /** A disk can move to another machine. */
@@ -44,16 +62,62 @@ function beforeRename(
   resources: readonly Resource[],
 ): MachineShare | undefined {
   const layout = deployedLayout(resources, settings);
-  const [name, ...others] = [...new Set(layout.places.values())].filter(
-    (from) =>
-      !from.includes("/") &&
-      !shareAt(settings, from) &&
-      destinationsOf(from, layout, settings).some(
-        ({ below, place }) => below === "." && place === shareName(share),
-      ),
-  );
-  if (name === undefined || others.length > 0) return undefined;
-  return deployedPlace({ node: share.node, ...(name !== shareName({}) && { name }) }, resources);
+  const isWholeShare = (place: string): boolean => !place.includes("/");
+  const hasLeft = (place: string): boolean => shareAt(settings, place) === undefined;
+  const leadsHere = (from: string): boolean =>
+    destinationsOf(from, layout, settings).some(
+      ({ below, place }) => below === "." && place === shareName(share),
+    );
+  const places = [...new Set(layout.places.values())];
+  const [name, ...rivals] = places.filter(isWholeShare).filter(hasLeft).filter(leadsHere);
+  if (name === undefined || rivals.length > 0) return undefined;
+  const { node } = share;
+  const hasDefaultName = name === shareName({});
+  return deployedPlace(hasDefaultName ? { node } : { node, name }, resources);
+}
+
+/** @param former the place of the share in the state @returns undefined if nothing tells */
+function fateOf(
+  share: MachineShare,
+  former: MachineShare | undefined,
+  views: readonly MachineView[],
+): ShareFate | undefined {
+  const lacksItsDisk = Boolean(share.filesystem) && presenceOf(share, views) === "absent";
+  if (lacksItsDisk) return "missing";
+  const presence = presenceOf(former ?? share, views);
+  if (presence === "absent") return "lost";
+  // Without the former place, only a new partition is certain to lack the files.
+  if (former === undefined) return undefined;
+  if (presence === "present") return "survived";
+  const isInPlace = whereIs(former) === whereIs(share);
+  const isSilent = viewOf(share, views)?.volumes === "unknown";
+  return isInPlace && isSilent ? "silent" : undefined;
+}
+
+/** Empty unless the files have survived at another place than that of the stack file. */
+function refusalsOf(
+  share: MachineShare,
+  former: MachineShare,
+  views: readonly MachineView[],
+): readonly string[] {
+  const isMoved = whereIs(former) !== whereIs(share);
+  if (!isMoved || presenceOf(former, views) !== "present") return [];
+  return [
+    `hybrid:${shareKey(share)}: its files are still on ${whereIs(former)}, got ${whereIs(share)}. Fix: name the former place again. If that disk is dead, unplug it`,
+  ];
+}
+
+/** Empty unless the machine of a share responds, and lacks its disk. */
+function doubtsOf(
+  share: MachineShare,
+  settings: Settings,
+  resources: readonly Resource[],
+  views: readonly MachineView[],
+): readonly string[] {
+  const view = viewOf(share, views);
+  if (view === undefined || !("disks" in view.answer)) return [];
+  const doubt = shareDoubt(settings, share, view.node, view.answer, resources);
+  return doubt ? [`${share.node}: ${doubt.cause}. Fix: ${doubt.fix}`] : [];
 }
 
 export interface ShareSurvey extends Required<Pick<Loss, "shares">> {
@@ -69,36 +133,30 @@ export function surveyShares(
   views: readonly MachineView[] = [],
 ): ShareSurvey {
   const shares: Record<string, ShareFate> = {};
+  const doubts: string[] = [];
   const refusals: string[] = [];
-  const doubts = machineSharesOf(settings).flatMap((share) => {
+  for (const share of machineSharesOf(settings)) {
     const former = deployedPlace(share, resources) ?? beforeRename(share, settings, resources);
-    const { node, answer, volumes } = views.find((one) => one.node.name === share.node) ?? {};
-    const doubt =
-      node && answer && "disks" in answer && shareDoubt(settings, share, node, answer, resources);
-    // Without the former place, only a new partition is certain to lack the files.
-    const isThere = exists(former ?? share, views);
-    const isMoved = former && whereIs(former) !== whereIs(share);
-    if (share.filesystem && exists(share, views) === false) shares[shareName(share)] = "missing";
-    else if (isThere === false) shares[shareName(share)] = "lost";
-    else if (former && isThere) shares[shareName(share)] = "survived";
-    else if (former && !isMoved && volumes === "unknown") shares[shareName(share)] = "silent";
-    const fate = shares[shareName(share)];
-    if (former && fate) shares[shareName(former)] = fate;
-    if (isMoved && isThere) {
-      refusals.push(
-        `hybrid:${shareKey(share)}: its files are still on ${whereIs(former)}, got ${whereIs(share)}. Fix: name the former place again. If that disk is dead, unplug it`,
-      );
+    const fate = fateOf(share, former, views);
+    if (fate) {
+      shares[shareName(share)] = fate;
+      // Its backups have the former name.
+      if (former) shares[shareName(former)] = fate;
     }
-    return doubt ? `${share.node}: ${doubt.cause}. Fix: ${doubt.fix}` : [];
-  });
+    doubts.push(...doubtsOf(share, settings, resources, views));
+    if (former) refusals.push(...refusalsOf(share, former, views));
+  }
   return { shares, doubts, refusals };
 }
 
+const survivalTexts: Partial<Record<ShareFate, string>> = {
+  survived: "has survived",
+  silent: "cannot be checked",
+};
+
 /** For the plan. */
 export const survivalNotes = ({ shares = {} }: Pick<Loss, "shares">): readonly string[] =>
-  Object.entries(shares)
-    .filter(([, fate]) => ["survived", "silent"].includes(fate))
-    .map(
-      ([name, fate]) =>
-        `The share ${name} ${fate === "silent" ? "cannot be checked" : "has survived"}, and stays as it is.`,
-    );
+  Object.entries(shares).flatMap(([name, fate]) => {
+    const text = survivalTexts[fate];
+    return text ? [`The share ${name} ${text}, and stays as it is.`] : [];
+  });

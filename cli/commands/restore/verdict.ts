@@ -107,12 +107,13 @@ function judgedNodes(evidence: Evidence): readonly JudgedNode[] {
         ? own === undefined || hardwareOf(views, own) !== undefined
         : isFormerAccount(evidence, site);
       const isConfirmed = isNamed(named, { site, name: resourceNameOf(node) }) || isStated;
+      const ifUnlisted = isConfirmed ? "lost" : "unknown";
       return {
         ...(isOwn && { isOwnMachine: true }),
         name: resourceNameOf(node),
         site,
         role: stated("role"),
-        fate: exists ? "exists" : isConfirmed ? "lost" : "unknown",
+        fate: exists ? "exists" : ifUnlisted,
       };
     });
 }

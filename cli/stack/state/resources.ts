@@ -33,21 +33,28 @@ export const referenceOf = ({ urn, id = "" }: Resource): string => `${urn}::${id
 
 export const isProvider = ({ type }: Resource): boolean => type.startsWith("pulumi:providers:");
 
+/** The types in the URN of a resource below a component for the cluster or for its secrets. */
+const belowOwnComponent = /(^|\$)hybrid:(cluster|secrets):/;
+const vendorOrProviderType = /^(hcloud|proxmoxve|talos|pulumi:providers):/;
+const generatedSecretType = /^(random|tls):/;
+
 /**
  * Whether the program has created it, of the resources outside of Kubernetes. The others are those of the owner's
  * code, which can have a parent of the program, or one whose type also begins with `hybrid:`.
  */
-export const isOfProgram = ({ urn, type }: Resource): boolean =>
-  /(^|\$)hybrid:(cluster|secrets):/.test(typesOfUrn(urn)) &&
-  (/^(hcloud|proxmoxve|talos|pulumi:providers):/.test(type) || isOwnMachineUrn(urn)) &&
-  type !== resourceType.volume;
+export function isOfProgram({ urn, type }: Resource): boolean {
+  if (!belowOwnComponent.test(typesOfUrn(urn))) return false;
+  // The program creates no Hetzner volume.
+  if (type === resourceType.volume) return false;
+  return vendorOrProviderType.test(type) || isOwnMachineUrn(urn);
+}
 
 /** Whether its deletion from the state deletes something at a vendor. */
-export const isReal = (resource: Resource): boolean =>
-  resource.custom === true &&
-  !isProvider(resource) &&
-  !resource.external &&
-  !resource.retainOnDelete;
+export function isReal(resource: Resource): boolean {
+  const isAtVendor = resource.custom === true && !isProvider(resource);
+  const outlivesState = resource.external === true || resource.retainOnDelete === true;
+  return isAtVendor && !outlivesState;
+}
 
 export const inputsOf = ({ inputs }: Resource): Json => (unwrapSecrets(inputs) ?? {}) as Json;
 export const outputsOf = ({ outputs }: Resource): Json => (unwrapSecrets(outputs) ?? {}) as Json;
@@ -58,14 +65,20 @@ export const deployedClaims = (resources: readonly Resource[]): readonly Persist
     .filter(({ type }) => type === resourceType.claim)
     .map((claim) => objectAt(outputsOf(claim)));
 
+/** The certificate of the cluster's Kubernetes authority; empty if the state has none. */
+function authorityIn(resources: readonly Resource[]): string {
+  const secrets = resources
+    .filter(({ type }) => type === resourceType.machineSecrets)
+    .find(isOfProgram);
+  if (secrets === undefined) return "";
+  return textAt(outputsOf(secrets), "machineSecrets", "certs", "k8s", "cert");
+}
+
 /** The providers that lead to this cluster. The owner's code can have others, also for other clusters. */
 function clusterProviders(resources: readonly Resource[]): readonly string[] {
-  const secrets = resources.find(
-    (one) => one.type === resourceType.machineSecrets && isOfProgram(one),
-  );
-  const authority = secrets && textAt(outputsOf(secrets), "machineSecrets", "certs", "k8s", "cert");
+  const authority = authorityIn(resources);
   const hasAuthority = (provider: Resource): boolean =>
-    Boolean(authority) && textAt(inputsOf(provider), "kubeconfig").includes(authority ?? "");
+    authority !== "" && textAt(inputsOf(provider), "kubeconfig").includes(authority);
   return resources
     .filter(({ type }) => type === resourceType.kubernetesProvider)
     .filter((provider) => isOfProgram(provider) || hasAuthority(provider))
@@ -84,47 +97,60 @@ export interface Fates {
 
 /** Keys and generated passwords. The backups are of no use without them. */
 const isIdentity = (resource: Resource): boolean =>
-  /^(random|tls):/.test(resource.type) || resource.urn.includes(`${resourceType.persistentAuth}$`);
+  generatedSecretType.test(resource.type) ||
+  resource.urn.includes(`${resourceType.persistentAuth}$`);
 
 /** The owner has protected it, and the program knows nothing about it. It may be the bucket of the backups. */
-export const isProtectedByOwner = (resource: Resource): boolean =>
-  resource.protect === true && isReal(resource) && !isOfProgram(resource) && !isIdentity(resource);
+export function isProtectedByOwner(resource: Resource): boolean {
+  if (isOfProgram(resource) || isIdentity(resource)) return false;
+  return resource.protect === true && isReal(resource);
+}
 
 export const isAt = (site: Site | undefined, { type }: Resource): boolean =>
   site !== undefined && type.startsWith(`${packages[site]}:`);
 
+/** @param providers the result of `clusterProviders` */
+function endsWithNodes(resource: Resource, providers: readonly string[]): boolean {
+  const { urn, type, provider = "" } = resource;
+  const isKubernetes = providers.includes(referenceOf(resource)) || providers.includes(provider);
+  if (isKubernetes || isOwnMachineUrn(urn)) return true;
+  const isOfTalos = type.startsWith("talos:") && isOfProgram(resource);
+  return isOfTalos && !isIdentity(resource);
+}
+
+/** Whether a resource stays for its own sake, and not only because another one needs it. */
+function mustStay(resource: Resource, skippedSite: Site | undefined): boolean {
+  if (resource.type === resourceType.stack) return true;
+  // These providers have the tokens for a later run.
+  if (isProvider(resource) && resource.type !== resourceType.kubernetesProvider) return true;
+  return isIdentity(resource) || isProtectedByOwner(resource) || isAt(skippedSite, resource);
+}
+
+/** Whether a resource that stays keeps another one in the state. */
+function needs(resource: Resource, candidate: Resource): boolean {
+  if (referenceOf(candidate) === resource.provider) return true;
+  const { parent, dependencies = [] } = resource;
+  const isParent = candidate.urn === parent;
+  const isDependency = dependencies.includes(candidate.urn) && isProtectedByOwner(resource);
+  if (!isParent && !isDependency) return false;
+  // Nothing keeps a part of the cluster.
+  const isPartOfCluster = isOfProgram(candidate) && isReal(candidate);
+  return !isPartOfCluster;
+}
+
 /** @param resources of a decrypted state */
 export function fatesOf(resources: readonly Resource[], skippedSite?: Site): Fates {
   const providers = clusterProviders(resources);
-  const isInCluster = (one: Resource): boolean =>
-    providers.includes(referenceOf(one)) ||
-    providers.includes(one.provider ?? "") ||
-    isOwnMachineUrn(one.urn) ||
-    (one.type.startsWith("talos:") && isOfProgram(one) && !isIdentity(one));
-  const others = resources.filter((one) => !isInCluster(one));
-  const kept = new Set<Resource>();
-  const keep = (resource: Resource): void => {
-    if (kept.has(resource)) return;
-    kept.add(resource);
-    const needs = isProtectedByOwner(resource) ? (resource.dependencies ?? []) : [];
-    for (const one of others) {
-      const isNeeded = one.urn === resource.parent || needs.includes(one.urn);
-      // Nothing keeps a part of the cluster.
-      const isPart = isOfProgram(one) && isReal(one);
-      if (referenceOf(one) === resource.provider || (isNeeded && !isPart)) keep(one);
-    }
-  };
-  // The providers have the tokens for a later run.
-  const isRoot = (one: Resource): boolean =>
-    one.type === resourceType.stack ||
-    (isProvider(one) && one.type !== resourceType.kubernetesProvider);
-  for (const one of others) {
-    if (isRoot(one) || isIdentity(one) || isProtectedByOwner(one) || isAt(skippedSite, one))
-      keep(one);
+  const inCluster = resources.filter((resource) => endsWithNodes(resource, providers));
+  const others = resources.filter((resource) => !endsWithNodes(resource, providers));
+  const kept = new Set(others.filter((resource) => mustStay(resource, skippedSite)));
+  // The loop also visits the resources that it adds.
+  for (const resource of kept) {
+    for (const candidate of others) if (needs(resource, candidate)) kept.add(candidate);
   }
   return {
-    kept: others.filter((one) => kept.has(one)),
-    inCluster: resources.filter(isInCluster),
-    deleted: others.filter((one) => !kept.has(one)),
+    kept: others.filter((resource) => kept.has(resource)),
+    inCluster,
+    deleted: others.filter((resource) => !kept.has(resource)),
   };
 }

@@ -111,12 +111,9 @@ export async function rehearse(
   const { progress, interruption } = context;
   const [owners, isLatest] = [ownersOf(scope.holders), at === "latest"];
   const planned = owners.filter((owner) => !["state", "etcd"].includes(owner));
-  const planning: Planning =
-    planned.length === 0
-      ? {}
-      : isLatest
-        ? await tryPlan(context, names)
-        : { skipped: "--at is set" };
+  let planning: Planning = {};
+  if (planned.length > 0)
+    planning = isLatest ? await tryPlan(context, names) : { skipped: "--at is set" };
   interruption.throwIfAborted();
   const { plan, failure } = planning;
   const results = new Map<string, TestOutcome>(owners.map((owner) => [owner, "passed"]));
@@ -128,12 +125,11 @@ export async function rehearse(
   if (planning.skipped) skip(`the plan of a restore: ${planning.skipped}`, ...planned);
   const tested: Holder[] = [];
   for (const found of scope.holders) {
+    const ofHolder = found.test ? {} : "no test exists";
     const own =
       found.kind === "snapshot"
         ? await platformTest(context, found.owner, planning, isLatest)
-        : found.test
-          ? {}
-          : "no test exists";
+        : ofHolder;
     if (typeof own === "string") skip(`${titleOf(found)}: ${own}`, found.owner);
     else {
       const holder = guarded(context, { ...found, ...own });
