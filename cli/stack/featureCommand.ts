@@ -13,7 +13,7 @@ export function sectionOf(
   { settings, stack }: Pick<Invocation, "settings" | "stack">,
   key: string,
 ): unknown {
-  const feature = settings.features?.find((one) => one.key === key);
+  const feature = settings.features?.find((candidate) => candidate.key === key);
   if (feature !== undefined) return feature.own;
   throw new FixableError(
     `hybrid:${key}: is missing in Pulumi.${stack}.yaml`,

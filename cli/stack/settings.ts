@@ -61,6 +61,6 @@ export function undeployedFaults(
     return [];
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
-    return error.problems.map((one) => `warning: ${formatProblem(one, stack)}`);
+    return error.problems.map((problem) => `warning: ${formatProblem(problem, stack)}`);
   }
 }

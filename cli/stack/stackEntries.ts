@@ -10,7 +10,7 @@ function entriesOf(directory: string, stack: string, key: string): readonly Json
   try {
     const text = readFileSync(path.join(directory, `Pulumi.${stack}.yaml`), "utf8");
     const file = parse(text, { merge: true, logLevel: "error" }) as Json;
-    return [`hybrid:${key}`, key].flatMap((one) => objectsAt(file, "config", one));
+    return [`hybrid:${key}`, key].flatMap((spelling) => objectsAt(file, "config", spelling));
   } catch {
     return [];
   }

@@ -36,7 +36,7 @@ async function savedBuckets(
   const recent = regularOf(all).filter(
     ({ time }) => end - Date.parse(time) < bucketRunMilliseconds && Date.parse(time) <= end,
   );
-  return recent.map((one) => one.path.replace(/.*\//, ""));
+  return recent.map((backup) => backup.path.replace(/.*\//, ""));
 }
 
 /** Crossplane creates the Jobs again that make buckets public. */
@@ -55,7 +55,7 @@ async function holders(
   { name, at }: { readonly name: string; readonly at: string | undefined },
   log: Log,
 ): Promise<readonly Holder[]> {
-  const user = usersIn(context.settings).find((one) => one.namespace === owner);
+  const user = usersIn(context.settings).find((candidate) => candidate.namespace === owner);
   if (user === undefined)
     throw new FixableError(`${owner}: has no bucket in the stack file`, "give it one again");
   const runs = async (): Promise<boolean> => {

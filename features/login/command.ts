@@ -21,8 +21,8 @@ async function runFor(
     );
   }
   const { username = name } =
-    own.people.find((one) =>
-      [one.username, one.email.toLowerCase()].includes(name.toLowerCase()),
+    own.people.find((person) =>
+      [person.username, person.email.toLowerCase()].includes(name.toLowerCase()),
     ) ?? {};
   const inServer = ["exec", "-i", "-n", namespace, `deployment/${serverName}`, "--"];
   const { code, stdout, stderr } = await execWithInput(

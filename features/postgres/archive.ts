@@ -73,7 +73,7 @@ export class Archive {
       .toSorted()
       .toReversed();
     this.#segments = paths.flatMap(segmentOf).toSorted((a, b) => a.start - b.start);
-    this.timelineIds = [...new Set(this.#segments.map((one) => one.timeline))].sort(
+    this.timelineIds = [...new Set(this.#segments.map((segment) => segment.timeline))].sort(
       (a, b) => b - a,
     );
   }
@@ -113,7 +113,7 @@ export class Archive {
   public async records(segments: readonly Segment[], index: number): Promise<readonly WalRecord[]> {
     const end = (segments[index]?.start ?? 0) + segmentBytes;
     const both = segments.slice(index, index + 2).filter(({ start }) => start <= end);
-    const wal = await Promise.all(both.map((one) => this.#wal(one)));
+    const wal = await Promise.all(both.map((segment) => this.#wal(segment)));
     return [...recordsOf(wal)].filter(({ lsn }) => lsn < end);
   }
 

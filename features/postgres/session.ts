@@ -60,7 +60,9 @@ export class Session {
   public async sql(cluster: string, statements: readonly string[], database = "postgres") {
     const psql = inPrimary(cluster, "psql", "-qAt", "-v", "ON_ERROR_STOP=1", "-d", database);
     // Otherwise the superuser would run an application's functions and views in place of those of PostgreSQL.
-    const script = ["SET search_path = pg_catalog", ...statements].map((one) => `${one};\n`);
+    const script = ["SET search_path = pg_catalog", ...statements].map(
+      (statement) => `${statement};\n`,
+    );
     const output = await this.kubectl(psql, script.join(""));
     return output.split("\n").filter((row) => row !== "");
   }

@@ -58,14 +58,14 @@ function requestedDevice(context: Context): Owner & Readonly<Record<"name" | "ad
     );
   }
   const removal = `from hybrid:remoteAccess.devices in Pulumi.${stack}.yaml`;
-  if (own.devices.some((one) => one.name === name)) {
+  if (own.devices.some((device) => device.name === name)) {
     throw new UsageError(
       `name: expected a new device, got ${formatValue(name)}`,
       `choose another name. For a new key, first remove the device ${removal}`,
     );
   }
   const address = deviceAddresses(own.cidr).find((free) =>
-    own.devices.every((one) => one.address !== free),
+    own.devices.every((device) => device.address !== free),
   );
   if (address === undefined)
     throw new UsageError(

@@ -40,9 +40,14 @@ function finalCut(
 /** @returns what a run does to a tunnel that the server still admits afterwards */
 function disturbance({ resources }: Plan, server: PlannedResource): string | undefined {
   const changed = resources.filter(({ action }) => action !== "same");
-  if (changed.some((one) => isMachineResource(one) && one.action !== "update"))
+  if (changed.some((resource) => isMachineResource(resource) && resource.action !== "update"))
     return "adds or removes a node, which can cut the tunnel. A new node is not reachable through it";
-  if (changed.some((one) => isMachineResource(one) || one.type === resourceType.configurationApply))
+  if (
+    changed.some(
+      (resource) =>
+        isMachineResource(resource) || resource.type === resourceType.configurationApply,
+    )
+  )
     return "changes a node. If that restarts, it can cut the tunnel for minutes";
   return server.action === "same"
     ? undefined
@@ -54,14 +59,14 @@ const notes: UpNotes = (plan) => {
   const server = plan.resources.find(({ before }) => admissionOf(before) !== undefined);
   const [before, after] = [server?.before, server?.after].map(admissionOf);
   if (server === undefined || before === undefined) return [];
-  const ended = before.devices.filter((one) => successorOf(one, before, after) === undefined);
+  const ended = before.devices.filter((device) => successorOf(device, before, after) === undefined);
   const lines =
     ended.length === 0
       ? []
       : [`This run ends the remote access of ${ended.map(({ name }) => name).join(", ")}.`];
   const local = Object.values(os.networkInterfaces())
     .flat()
-    .map((one) => one?.address);
+    .map((link) => link?.address);
   const own = before.devices.find(({ address, isAdmin }) => isAdmin && local.includes(address));
   if (own === undefined) return lines;
   const effect = finalCut(own, before, after) ?? disturbance(plan, server);

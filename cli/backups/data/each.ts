@@ -36,7 +36,7 @@ function groupsOf(holders: readonly Holder[], isBackup: boolean): readonly Group
 const titlesOf = ([first, ...others]: Group): string =>
   [
     titleOf(first),
-    ...others.map((one) => (one.name === undefined ? one.owner : titleOf(one))),
+    ...others.map((holder) => (holder.name === undefined ? holder.owner : titleOf(holder))),
   ].join(", ");
 
 /** Runs a task for each holder. A failure is printed with the end of its log, and does not stop the others. */
@@ -84,7 +84,7 @@ export async function forEachHolder<Result>(
   const start = async (group: Group) => interruption.aborted || runGroup(group);
   if (groups.length > 0) await progress.phase(title, () => inParallel(groups, width, start));
   interruption.throwIfAborted();
-  return holders.flatMap((holder) => outcomes.filter((one) => one.holder === holder));
+  return holders.flatMap((holder) => outcomes.filter((outcome) => outcome.holder === holder));
 }
 
 export const failedOf = (outcomes: readonly HolderOutcome<unknown>[]): readonly Holder[] =>

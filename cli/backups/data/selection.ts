@@ -56,5 +56,5 @@ export function nearestBackup(backups: readonly Backup[], anchor: Backup): Backu
   const candidates = anchor.isBeforeRestore ? backups : regularOf(backups);
   const [next] = candidates.filter(({ time }) => time >= anchor.time);
   if (anchor.isBeforeRestore && next?.isBeforeRestore) return next;
-  return candidates.toSorted((one, other) => distance(one) - distance(other))[0];
+  return candidates.toSorted((a, b) => distance(a) - distance(b))[0];
 }

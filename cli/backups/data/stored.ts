@@ -63,7 +63,11 @@ export async function storedData(
       const files = (await list(bucket)).filter(([, { time }]) => Date.parse(time) < before);
       const newest = new Map(files.toSorted(([, a], [, b]) => a.time.localeCompare(b.time)));
       const names = [...new Set([...expected, ...newest.keys()])].toSorted();
-      return names.map((one) => ({ ...place, name: one, newest: newest.get(one) }));
+      return names.map((entryName) => ({
+        ...place,
+        name: entryName,
+        newest: newest.get(entryName),
+      }));
     } catch (error) {
       context.interruption.throwIfAborted();
       const failure = timeout.aborted
@@ -76,14 +80,14 @@ export async function storedData(
     read(
       { name: "volumes", path: ownBuckets.volumes.setting, bucket: settings.appBackups },
       async (bucket) =>
-        (await snapshotFiles(lister, bucket)).map((one) => [one.id.replace(/\/.*/, ""), one]),
+        (await snapshotFiles(lister, bucket)).map((file) => [file.id.replace(/\/.*/, ""), file]),
       appsIn(settings)
         .filter((app) => backedUpPaths(app).length > 0)
         .map(({ name }) => name),
     ),
     ...partsOf(settings).map((part) =>
       read(part, async (bucket) =>
-        (await bucketFiles(lister, bucket, part.pattern)).map((one) => [part.name, one]),
+        (await bucketFiles(lister, bucket, part.pattern)).map((file) => [part.name, file]),
       ),
     ),
   ]);

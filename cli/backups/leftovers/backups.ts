@@ -46,8 +46,8 @@ export const leftoverBackups: LeftoverSearch = {
     const folders = new BackupFolders(context, settings.appBackups);
     const own = (await folders.names(repositoriesFolder))
       .map((folder) => folder.slice(0, -1))
-      .filter((one) => one === name || one.startsWith(`${name}.`))
-      .map((one) => `${repositoriesFolder}/${one}`);
+      .filter((repository) => repository === name || repository.startsWith(`${name}.`))
+      .map((repository) => `${repositoriesFolder}/${repository}`);
     const found: Leftover[] = [];
     for (const folder of [...own, name]) {
       // Another setting can have the same prefix.

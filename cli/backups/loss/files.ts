@@ -59,7 +59,7 @@ export async function timedFiles(
         name.replace(/-(\d\d)-(\d\d)Z/, ":$1:$2Z");
       return time ? { ...file, time } : [];
     })
-    .toSorted((one, other) => one.time.localeCompare(other.time));
+    .toSorted((a, b) => a.time.localeCompare(b.time));
 }
 
 /** Downloads, decrypts and decompresses a backup, in memory. */

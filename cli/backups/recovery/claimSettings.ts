@@ -23,7 +23,7 @@ export const claimSettings = (settings: Settings): readonly ClaimSetting[] => [
     })),
   ),
   ...(settings.features ?? []).flatMap(({ key, plan }) =>
-    (plan.fixedSettings ?? []).map((one) => ({ ...one, path: `${key}.${one.path}` })),
+    (plan.fixedSettings ?? []).map((setting) => ({ ...setting, path: `${key}.${setting.path}` })),
   ),
   {
     claim: `${inferenceNamespace}/${modelsClaim}`,

@@ -28,7 +28,10 @@ export function bucketContextOf<Run extends Pick<StackContext, "settings">>(
   // The deployed Secret also has a password of the owner's own code. `hybrid destroy` leaves only the generated values.
   const stated = statedValues(
     Object.fromEntries(
-      resources.map((one) => [one.urn, { type: one.type, outputs: outputsOf(one) }]),
+      resources.map((resource) => [
+        resource.urn,
+        { type: resource.type, outputs: outputsOf(resource) },
+      ]),
     ),
   );
   const deployed = (key: string): string | undefined =>

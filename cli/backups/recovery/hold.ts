@@ -114,7 +114,9 @@ export async function createClaim(
     : { spec: { storageClassName: null } };
   // The program cannot raise the size of a claim that is not bound yet.
   const { value = 0 } =
-    claimSettings(context.settings).find((one) => one.claim === qualifiedName(claim.object)) ?? {};
+    claimSettings(context.settings).find(
+      (setting) => setting.claim === qualifiedName(claim.object),
+    ) ?? {};
   const former = parseQuantity(requestedSize(claim.object));
   const raised = { spec: { resources: { requests: { storage: `${value}Gi` } } } };
   const sized = mergeJson(claim.object, Number(value) * 2 ** 30 > (former ?? 0) ? raised : {});
@@ -141,7 +143,9 @@ async function replaceClaims(
   const claims = recovery.claims.filter(({ object }) =>
     isDue(namespaceOf(object), qualifiedName(object), clusterOf(object)),
   );
-  for (const { name } of recovery.waiting.filter((one) => waitsAsWhole(one) && isDue(one.name)))
+  for (const { name } of recovery.waiting.filter(
+    (waiting) => waitsAsWhole(waiting) && isDue(waiting.name),
+  ))
     await deletePods(
       context,
       name,
@@ -162,7 +166,7 @@ async function replaceClaims(
     );
     const chosen = recovery.volumes.find((volume) => nameOf(volume) === claim.volume);
     await (chosen ? replaceVolume(context, chosen) : deleteLostVolume(context, claim.volume));
-    const parts = recovery.waiting.find((one) => one.name === namespace)?.parts ?? [];
+    const parts = recovery.waiting.find((waiting) => waiting.name === namespace)?.parts ?? [];
     // One with a backup of its own returns with that, when its node does.
     if (claim.isReplica || parts.some((part) => part.name === name)) continue;
     // After a new cluster, Flux may not have created its namespace yet.
@@ -294,6 +298,6 @@ export async function endBucketJobs(context: DataContext, { parts, jobs }: Waiti
     .map(({ name = "" }) => `bucket/${name}`);
   for (const job of jobs) {
     const app = new Application(context, job.replace(/\/.*/, ""), () => undefined);
-    await endEarlierJobs(app, (_, targets) => targets.some((one) => buckets.includes(one)));
+    await endEarlierJobs(app, (_, targets) => targets.some((target) => buckets.includes(target)));
   }
 }

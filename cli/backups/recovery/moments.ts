@@ -27,7 +27,7 @@ export interface MomentOptions {
 
 /** The backup from which each writable share of an application is restored. One that has survived has none. */
 function sharesOf(name: string, recovery: Recovery, target: Settings) {
-  const app = appsIn(target).find((one) => one.name === name);
+  const app = appsIn(target).find((candidate) => candidate.name === name);
   if (app === undefined) return [];
   const written = recovery.waiting.flatMap(({ parts }) => parts);
   return sharedDirectoriesOf(app, target).flatMap<LostPart | undefined>(
@@ -65,7 +65,7 @@ async function match(
 ): Promise<Match> {
   const isLate = undecided.includes(name);
   if (isContinued && !isLate) return {};
-  const lost = recovery.stores.find((one) => one.name === store.name);
+  const lost = recovery.stores.find((candidate) => candidate.name === store.name);
   const shares = sharesOf(name, recovery, target);
   if ([...parts, ...shares].some((part) => part?.isUndecided)) return {};
   // With the earliest, the database lists no file that is missing.
@@ -91,7 +91,8 @@ async function match(
   const listed = store.list(context, { until });
   if (lost === undefined || end === undefined) {
     const obstacle = await listed.then(
-      ([one]) => (one && offset(one) <= 0 ? one.gap : "The archive has no earlier base backup"),
+      ([closest]) =>
+        closest && offset(closest) <= 0 ? closest.gap : "The archive has no earlier base backup",
       messageOf,
     );
     context.interruption.throwIfAborted();
@@ -125,15 +126,17 @@ export async function matchDatabases(
   );
   const matches: Match[] = [];
   const waiting: Waiting[] = [];
-  for (const one of recovery.waiting) {
-    const store = archives.find(({ users }) => users.includes(one.name));
+  for (const namespace of recovery.waiting) {
+    const store = archives.find(({ users }) => users.includes(namespace.name));
     const isOpen =
-      !skipped.includes(one.name) && one.parts.every(({ kind }) => kind !== "database");
-    const found = store && isOpen ? await match(context, recovery, one, store, options) : {};
+      !skipped.includes(namespace.name) && namespace.parts.every(({ kind }) => kind !== "database");
+    const found = store && isOpen ? await match(context, recovery, namespace, store, options) : {};
     matches.push(found);
-    waiting.push(found.part ? { ...one, parts: [...one.parts, found.part] } : one);
+    waiting.push(
+      found.part ? { ...namespace, parts: [...namespace.parts, found.part] } : namespace,
+    );
   }
-  const notes = matches.flatMap((one) => one.notes ?? []);
+  const notes = matches.flatMap((found) => found.notes ?? []);
   return {
     ...recovery,
     waiting,

@@ -81,7 +81,9 @@ class Planner {
   public async series(host: string, path?: string): Promise<readonly Snapshot[]> {
     const repository = host === "bucket" ? bucketRepository(this.name) : this.name;
     const all = await this.facts.repositories.snapshots(repository);
-    return all.filter((one) => one.host === host && (path ?? one.path) === one.path);
+    return all.filter(
+      (snapshot) => snapshot.host === host && (path ?? snapshot.path) === snapshot.path,
+    );
   }
 
   /** The part with its last backup, or with the one nearest to the anchor. @throws Error if `--at` excludes all */
@@ -125,23 +127,27 @@ class Planner {
         );
       return [];
     }
-    const app = appsIn(facts.target).find((one) => one.name === name);
-    const saved = claims.filter((one) => !app || backedUpPaths(app).map(volumeName).includes(one));
-    for (const claim of claims.filter((one) => !saved.includes(one)))
+    const app = appsIn(facts.target).find((candidate) => candidate.name === name);
+    const saved = claims.filter(
+      (claim) => !app || backedUpPaths(app).map(volumeName).includes(claim),
+    );
+    for (const claim of claims.filter((lostClaim) => !saved.includes(lostClaim)))
       this.#lacks({ kind: "claim", name: claim });
     if (saved.length === 0) return [];
     const series = await this.series(snapshotHosts.backup);
     const part = this.chosen({ kind: "volumes" }, series);
     if (!part) return this.#lacks({ kind: "volumes" });
     const claimsIn = async ({ backup }: Pick<LostPart, "backup">): Promise<readonly string[]> =>
-      (await series.find((one) => one.backup === backup)?.claimsAmong(saved)) ?? [];
+      (await series.find((snapshot) => snapshot.backup === backup)?.claimsAmong(saved)) ?? [];
     const offers =
       part.offers &&
       (await Promise.all(
-        part.offers.map(async (one) => ({ ...one, claims: await claimsIn(one) })),
+        part.offers.map(async (offer) => ({ ...offer, claims: await claimsIn(offer) })),
       ));
-    const found = offers ? [...new Set(offers.flatMap((one) => one.claims))] : await claimsIn(part);
-    for (const claim of saved.filter((one) => !found.includes(one)))
+    const found = offers
+      ? [...new Set(offers.flatMap((offer) => offer.claims))]
+      : await claimsIn(part);
+    for (const claim of saved.filter((savedClaim) => !found.includes(savedClaim)))
       this.#lacks({ kind: "claim", name: claim }, ": is newer than the backup");
     return found.length > 0
       ? [{ ...part, claims: found, ...(offers && { offers }), ...(!app && { isUndeclared: true }) }]
@@ -232,7 +238,9 @@ export async function planNamespace(name: string, facts: Facts): Promise<Namespa
   if (name === buckets?.namespace) return { withoutBackup: [], leftOut: [], shared: [] };
   const isTenant = tenantNamespacesOf(settings).includes(name);
   const entries = inventoryOf(settings).filter(({ namespace }) => namespace === name);
-  const all = loss.storage.claims.filter((one) => namespaceOf(one) === name && !isOfStore(one));
+  const all = loss.storage.claims.filter(
+    (claim) => namespaceOf(claim) === name && !isOfStore(claim),
+  );
   const claims = all.filter((claim) => !isSharedClaim(claim));
   const lost = claims.filter((claim) => isLost(loss, claim));
   const hasBucket = buckets !== undefined && entries.some(({ kind }) => kind === "bucket");
@@ -241,15 +249,15 @@ export async function planNamespace(name: string, facts: Facts): Promise<Namespa
     areLost(
       loss,
       loss.storage.claims.filter(
-        (one) => qualifiedName(one) === qualifiedName({ metadata: buckets }),
+        (claim) => qualifiedName(claim) === qualifiedName({ metadata: buckets }),
       ),
     );
   const stores = facts.stores.filter(({ users }) => users.includes(name));
   const hasDatabase =
     entries.some(({ backup }) => backup.by === "barman") && stores.every(({ backup }) => backup);
-  const app = appsIn(settings).find((one) => one.name === name);
+  const app = appsIn(settings).find((candidate) => candidate.name === name);
   const caches = (app?.skipBackup ?? []).map(volumeName);
-  const hasFiles = claims.some((one) => !lost.includes(one) && !caches.includes(nameOf(one)));
+  const hasFiles = claims.some((claim) => !lost.includes(claim) && !caches.includes(nameOf(claim)));
   // A volume that has survived is of today, and is not overwritten.
   const isMatched = !isTenant && !hasFiles && (hasBucket || hasDatabase);
 
@@ -275,7 +283,7 @@ export async function planNamespace(name: string, facts: Facts): Promise<Namespa
     lost.filter((claim) => !ofApp(claim)),
     loss,
   )) {
-    const isSaved = saved.some((one) => one.name === part.name);
+    const isSaved = saved.some((found) => found.name === part.name);
     parts.push(...(await planner.claim(part, isSaved, anchor())));
   }
   if (isBucketLost) parts.push(...(await planner.buckets(anchor())));
@@ -286,17 +294,19 @@ export async function planNamespace(name: string, facts: Facts): Promise<Namespa
   // A renamed or moved share has backups under its former name.
   const former = (hasShares ? await planner.series("claim") : [])
     .map(({ path }) => path.replace(/.*\//, ""))
-    .filter((one) => savedNameIn(one));
+    .filter((claimName) => savedNameIn(claimName));
   for (const claim of new Set([...ofShares.map(nameOf), ...former])) {
-    const one = findNamed(ofShares, claim);
+    const present = findNamed(ofShares, claim);
     const series = await planner.series("claim", claimPath(claim));
     // An export whose backups began after `--at` has none to offer.
     const early = series.filter(({ backup }) => lastUntil([backup], loss.at));
     // A machine creates the directory of a share again. Only a snapshot with files names its disk.
     const filled = early.filter((own) => disksOf(own).length > 0 || own.backup.isIncomplete);
-    const isOnMachine = (!one || annotationOf(one, savedDirectoryMark) !== "") && filled.length > 0;
+    const isOnMachine =
+      (!present || annotationOf(present, savedDirectoryMark) !== "") && filled.length > 0;
     const part = planner.chosen({ kind: "claim", name: claim }, isOnMachine ? filled : early);
-    if (part) shared.push({ namespace: name, part: { ...part, isShared: true }, isFormer: !one });
+    if (part)
+      shared.push({ namespace: name, part: { ...part, isShared: true }, isFormer: !present });
   }
   const awaited = stores.filter(({ backup }) => backup !== undefined).map((store) => store.name);
   const jobs = hasBucket ? [`${buckets.namespace}/${bucketJobName(name)}`] : [];

@@ -77,7 +77,7 @@ export async function offerDisk(context: DataContext, volume: PersistentVolume):
 /** A claim in a backup can request a size that its disk had not reached. Any other object stays as it is. */
 export function fitted(manifest: Manifest, volumes: readonly PersistentVolume[]): Manifest {
   const { object } = manifest;
-  const volume = volumes.find((one) => claimOfVolume(one) === qualifiedName(object));
+  const volume = volumes.find((candidate) => claimOfVolume(candidate) === qualifiedName(object));
   const bytes = parseQuantity(requestedSize(object)) ?? 0;
   if (volume === undefined || bytes <= capacityOf(volume)) return manifest;
   const spec = { resources: { requests: volume.spec?.capacity ?? {} } };

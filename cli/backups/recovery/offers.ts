@@ -18,8 +18,8 @@ export function offersOf(series: readonly Snapshot[], newest: Backup): Omit<Lost
   const all = series.slice(0, series.findIndex(({ backup }) => backup === newest) + 1);
   const complete = all.filter(({ backup }) => !backup.isIncomplete);
   const last = complete.at(-1);
-  const earlier = complete.findLast((one) =>
-    disksOf(one).some((disk) => !last?.tags.includes(disk)),
+  const earlier = complete.findLast((snapshot) =>
+    disksOf(snapshot).some((disk) => !last?.tags.includes(disk)),
   );
   const offers: Offer[] = [];
   if (last && (earlier || newest.isIncomplete))
@@ -65,13 +65,13 @@ export async function chooseBackups(
 ): Promise<Recovery> {
   const waiting: Waiting[] = [];
   const withoutBackup = [...recovery.withoutBackup];
-  for (const one of recovery.waiting) {
+  for (const namespace of recovery.waiting) {
     const parts: LostPart[] = [];
-    for (const planned of one.parts) {
+    for (const planned of namespace.parts) {
       const [first] = parts;
       const part = planned.variants?.[first?.backup?.id ?? ""] ?? planned;
       const waits = planned.variants && first?.isUndecided;
-      const offer = waits ? undefined : await chosenOffer(one.name, part, options);
+      const offer = waits ? undefined : await chosenOffer(namespace.name, part, options);
       if (offer === undefined) {
         parts.push(waits ? planned : part);
         continue;
@@ -88,10 +88,10 @@ export async function chooseBackups(
         });
       for (const name of part.claims?.filter((claim) => !claims?.includes(claim)) ?? [])
         withoutBackup.push(
-          `${partTitle({ kind: "claim", name })} of ${one.name}: is not in the chosen backup`,
+          `${partTitle({ kind: "claim", name })} of ${namespace.name}: is not in the chosen backup`,
         );
     }
-    waiting.push({ ...one, parts });
+    waiting.push({ ...namespace, parts });
   }
   const taken = waiting.flatMap(({ parts }) => parts.flatMap(({ backup }) => backup ?? []));
   const unknown = options.ids?.find((id) => !taken.some((backup) => isNamed(backup, [id])));

@@ -139,8 +139,8 @@ export async function planRecovery(
     waiting,
     withSurvivors: kept.filter((_, index) => plans[index]?.hasSurvivors),
     namespaces: storage.namespaces
-      .filter((one) => used.includes(nameOf(one)))
-      .map((one) => manifestOf(one, "namespaces")),
+      .filter((namespace) => used.includes(nameOf(namespace)))
+      .map((namespace) => manifestOf(namespace, "namespaces")),
     claims: storage.claims
       .filter((claim) => isLost(loss, claim) || isMoved(loss, claim))
       .map((claim) => ({
@@ -149,14 +149,14 @@ export async function planRecovery(
         node: annotationOf(claim, nodeAnnotation),
         isReplica: isLost(loss, claim) && (isOfStore(claim) || clusterOf(claim) !== ""),
       })),
-    databases: storage.databases.flatMap((one) => {
-      const claims = claimsOfCluster(loss, namespaceOf(one), nameOf(one));
-      const isComposed = labelOf(one, "crossplane.io/composite") !== "";
+    databases: storage.databases.flatMap((database) => {
+      const claims = claimsOfCluster(loss, namespaceOf(database), nameOf(database));
+      const isComposed = labelOf(database, "crossplane.io/composite") !== "";
       // CloudNativePG takes over only the claims that precede its cluster.
       const hasMoved = claims.some((claim) => isMoved(loss, claim));
       if (claims.length === 0 || !(hasMoved || areLost(loss, claims))) return [];
       return {
-        ...manifestOf(one, "clusters"),
+        ...manifestOf(database, "clusters"),
         isRecreated: !isComposed && (hasMoved || !claims.some(isOfStore)),
       };
     }),

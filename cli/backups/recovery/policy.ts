@@ -6,7 +6,6 @@ import { coreNamespaces } from "../../../config/model/cluster/installedParts";
 import { objectsJob } from "../../../config/model/backups/objects";
 import { recordName, recordNamespace } from "../../../config/base/pulumi/restoreRun";
 import { backupNamespace } from "../../../config/model/backups/server";
-import type { JsonObject } from "../../../config/base/json";
 import { admissionPolicy, cel, type Refusal } from "../../../features/admission/policy";
 import { tenantAccount } from "../../../features/gitops/requests";
 import type { DataContext } from "../loss/loss";
@@ -53,7 +52,7 @@ function refusalsOf(record: RestoreRecord): readonly Refusal[] {
   const jobs = [
     `${backupNamespace}/${objectsJob}`,
     ...stores.map(({ job }) => job),
-    ...waiting.flatMap((one) => one.jobs),
+    ...waiting.flatMap((namespace) => namespace.jobs),
   ];
   const isJob = (name: string): string => isAmong(`variables.ns + '/' + ${name}`, jobs);
   const isBackup = `variables.kind == '/Pod' && ${isIn(waiting)}
@@ -127,7 +126,7 @@ export async function enforce(context: DataContext, record: RestoreRecord): Prom
   const lasting = record.recovery.volumes.length > 0 ? claimPolicy : [];
   for (const object of [...lasting, ...objects]) {
     const resource = `${object.kind.toLowerCase().replace(/y$/, "ie")}s`;
-    const manifest = manifestOf(object as JsonObject, resource);
+    const manifest = manifestOf(object, resource);
     const isOver = isDataBack && objects.includes(object);
     await (isOver ? context.cluster.remove(manifest.path) : apply(context, manifest));
   }

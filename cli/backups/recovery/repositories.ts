@@ -69,29 +69,31 @@ export async function repositoriesOf(context: BucketContext): Promise<Repositori
       );
     const all = objectsAt(JSON.parse(await restic("snapshots", "--json")) as Json);
     // restic skips a snapshot that it cannot load, and succeeds.
-    const skipped = files.find((file) => !all.some((one) => file.id.endsWith(textAt(one, "id"))));
+    const skipped = files.find(
+      (file) => !all.some((snapshot) => file.id.endsWith(textAt(snapshot, "id"))),
+    );
     if (skipped !== undefined) {
       throw new FixableError(
         `${bucket.bucket}/${bucket.prefix}/${folder}: restic cannot read ${skipped.id.slice(name.length + 1)}`,
         "repeat the command. If the error persists, move that file out of the repository",
       );
     }
-    const snapshotOf = (one: JsonObject): Snapshot => ({
-      backup: backupOfSnapshot({ ...one, isOld }, snapshotHosts.beforeRestore),
-      host: isOld ? snapshotHosts.backup : textAt(one, "hostname"),
-      path: textAt([valueAt(one, "paths")].flat()[0]),
-      tags: tagsOf(one),
+    const snapshotOf = (snapshot: JsonObject): Snapshot => ({
+      backup: backupOfSnapshot({ ...snapshot, isOld }, snapshotHosts.beforeRestore),
+      host: isOld ? snapshotHosts.backup : textAt(snapshot, "hostname"),
+      path: textAt([valueAt(snapshot, "paths")].flat()[0]),
+      tags: tagsOf(snapshot),
       claimsAmong: async (claims) => {
         // A tag spares the download of the index. An empty volume has none, and neither has a backup of 0.4.0.
         const isTagged = (claim: string): boolean =>
-          tagsOf(one).some((tag) => tag.startsWith(`${snapshotTags.disk}${claim}:`));
+          tagsOf(snapshot).some((tag) => tag.startsWith(`${snapshotTags.disk}${claim}:`));
         if (claims.every(isTagged)) return claims;
-        const paths = (await restic("ls", textAt(one, "id"), volumeDirectory)).split("\n");
+        const paths = (await restic("ls", textAt(snapshot, "id"), volumeDirectory)).split("\n");
         return claims.filter((claim) => paths.includes(`${volumeDirectory}/${claim}`));
       },
     });
     return withFailedRuns(all)
-      .filter((one) => !undoHosts.includes(textAt(one, "hostname")))
+      .filter((snapshot) => !undoHosts.includes(textAt(snapshot, "hostname")))
       .map(snapshotOf);
   };
 
@@ -104,8 +106,8 @@ export async function repositoriesOf(context: BucketContext): Promise<Repositori
       throw error;
     });
     const copied = new Set(current.map(originOf));
-    return [...current, ...earlier.filter((one) => !copied.has(originOf(one)))].toSorted((a, b) =>
-      a.backup.time.localeCompare(b.backup.time),
+    return [...current, ...earlier.filter((snapshot) => !copied.has(originOf(snapshot)))].toSorted(
+      (a, b) => a.backup.time.localeCompare(b.backup.time),
     );
   };
   return {

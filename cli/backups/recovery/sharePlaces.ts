@@ -42,12 +42,12 @@ export function pathIn(top: string, place: string): string | undefined {
   return path.split("/")[0] === ".." ? undefined : path;
 }
 
-export const overlaps = (one: string, other: string): boolean =>
-  (pathIn(one, other) ?? pathIn(other, one)) !== undefined;
+export const overlaps = (first: string, second: string): boolean =>
+  (pathIn(first, second) ?? pathIn(second, first)) !== undefined;
 
 /** The share that has a place. */
 export const shareAt = (settings: Settings, place = ""): AnyShare | undefined =>
-  exportsOf(settings).find((one) => pathIn(placeOf(one), place));
+  exportsOf(settings).find((share) => pathIn(placeOf(share), place));
 
 export function layoutOf(settings: Settings): Layout {
   const mounts = appsIn(settings).flatMap((app) =>
@@ -57,7 +57,7 @@ export function layoutOf(settings: Settings): Layout {
     }),
   );
   const all = [...exportsOf(settings), ...mounts.map(({ share }) => share)];
-  return { mounts, places: new Map(all.map((one) => [savedClaimName(one), placeOf(one)])) };
+  return { mounts, places: new Map(all.map((share) => [savedClaimName(share), placeOf(share)])) };
 }
 
 /** The stack file may have changed since the backups. @param settings count if the state has no shares, as after `hybrid destroy` */
@@ -109,12 +109,12 @@ export function destinationsOf(
   const next = layoutOf(target).mounts;
   const mounts = former.mounts.flatMap(({ app, mountPath, place }) => {
     const below = pathIn(from, place);
-    const now = next.find((one) => one.app === app && one.mountPath === mountPath);
+    const now = next.find((mount) => mount.app === app && mount.mountPath === mountPath);
     return below && now ? { below, place: now.place } : [];
   });
-  const has = (whole: Destination, one: Destination): boolean => {
-    const path = pathIn(whole.below, one.below);
-    return path !== undefined && path === pathIn(whole.place, one.place);
+  const has = (whole: Destination, part: Destination): boolean => {
+    const path = pathIn(whole.below, part.below);
+    return path !== undefined && path === pathIn(whole.place, part.place);
   };
   const kept = [...exportsOf(target), ...savedDirectoriesOf(target)].map(placeOf).includes(from);
   const top = kept
@@ -123,11 +123,13 @@ export function destinationsOf(
         .map(({ below, place }) => posix.join(place, posix.relative(`/${below}`, "/")))
         .find(
           (place) =>
-            shareAt(target, place) && mounts.every((one) => has({ below: ".", place }, one)),
+            shareAt(target, place) && mounts.every((mount) => has({ below: ".", place }, mount)),
         );
   const all = [
     ...(top ? [{ below: ".", place: top }] : []),
     ...mounts.toSorted((a, b) => a.place.length - b.place.length),
   ];
-  return all.filter((one, index) => all.findIndex((whole) => has(whole, one)) === index);
+  return all.filter(
+    (destination, index) => all.findIndex((whole) => has(whole, destination)) === index,
+  );
 }

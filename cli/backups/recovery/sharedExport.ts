@@ -67,7 +67,7 @@ function hasClaim({ namespace, part: { name = "" } }: Found, target: Settings): 
   if (!savedNameIn(name)) return true;
   if (namespace === sharesNamespace)
     return savedExportsOf(target).map(savedClaimName).includes(name);
-  const app = appsIn(target).find((one) => one.name === namespace);
+  const app = appsIn(target).find((candidate) => candidate.name === namespace);
   if (app === undefined)
     return exportsOf(target)
       .map(savedClaimName)
@@ -89,34 +89,39 @@ interface Match extends Found, Destination, Pick<SavedExport, "isAmbiguous"> {
 function matchesOf(found: readonly Found[], former: Layout, target: Settings): readonly Match[] {
   const places = new Map([...former.places, ...layoutOf(target).places]);
   const all = found
-    .map((one) => ({ ...one, from: places.get(programsName(one.part.name, target)) }))
+    .map((backup) => ({ ...backup, from: places.get(programsName(backup.part.name, target)) }))
     .toSorted((a, b) => b.part.time.localeCompare(a.part.time));
-  const isCurrent = (one: Found): boolean => !one.isFormer || hasClaim(one, target);
+  const isCurrent = (backup: Found): boolean => !backup.isFormer || hasClaim(backup, target);
   const newest = [
-    ...groupBy(all, (one) => `${isCurrent(one)} ${one.from ?? one.part.name ?? ""}`).values(),
+    ...groupBy(
+      all,
+      (backup) => `${isCurrent(backup)} ${backup.from ?? backup.part.name ?? ""}`,
+    ).values(),
   ].flatMap((own) => own.slice(0, 1));
-  const matches = newest.flatMap((one) =>
-    (one.from && isCurrent(one) ? destinationsOf(one.from, former, target) : []).map((to) => ({
-      ...one,
-      ...to,
-    })),
-  );
+  const matches = newest.flatMap((backup) => {
+    if (!backup.from || !isCurrent(backup)) return [];
+    return destinationsOf(backup.from, former, target).map((to) => ({ ...backup, ...to }));
+  });
   const lacking = [...new Set(savedDirectoriesOf(target).map(placeOf))].filter(
-    (place) => !matches.some((one) => overlaps(one.place, place)),
+    (place) => !matches.some((match) => overlaps(match.place, place)),
   );
+  const guessedPlaces = (from = ""): readonly string[] => {
+    const isLacking = from !== "" && lacking.some((place) => overlaps(place, from));
+    return isLacking && shareAt(target, from) ? [from] : lacking;
+  };
   const guesses = newest
-    .filter(({ part }) => !matches.some((one) => one.part === part))
-    .flatMap((one) => {
-      const { from = "" } = one;
-      const own =
-        lacking.some((place) => from && overlaps(place, from)) && shareAt(target, from)
-          ? [from]
-          : lacking;
-      return own.map((place) => ({ ...one, place, below: ".", isAmbiguous: true }));
-    });
-  const hasRival = (one: Match): boolean =>
-    matches.some((other) => other !== one && other.place === one.place);
-  return [...matches.map((one) => ({ ...one, isAmbiguous: hasRival(one) })), ...guesses];
+    .filter(({ part }) => !matches.some((match) => match.part === part))
+    .flatMap((backup) =>
+      guessedPlaces(backup.from).map((place) => ({
+        ...backup,
+        place,
+        below: ".",
+        isAmbiguous: true,
+      })),
+    );
+  const hasRival = (match: Match): boolean =>
+    matches.some((rival) => rival !== match && rival.place === match.place);
+  return [...matches.map((match) => ({ ...match, isAmbiguous: hasRival(match) })), ...guesses];
 }
 
 function savedExportOf(match: Match, loss: Loss, target: Settings): SavedExport {
@@ -126,7 +131,7 @@ function savedExportOf(match: Match, loss: Loss, target: Settings): SavedExport 
   const all = storage.claims.filter(
     (claim) => isSharedClaim(claim) && places.get(programsName(nameOf(claim), target)) === place,
   );
-  const apps = mounts.filter((one) => overlaps(one.place, place)).map(({ app }) => app);
+  const apps = mounts.filter((mount) => overlaps(mount.place, place)).map(({ app }) => app);
   const missing = all
     .filter((claim) => namespaceOf(claim) === namespace && nameOf(claim) === part.name)
     .filter(() => isNewCluster && !savedNameIn(part.name));
@@ -137,8 +142,8 @@ function savedExportOf(match: Match, loss: Loss, target: Settings): SavedExport 
     return { ...manifest, object, volume, node: "", isReplica: false };
   });
   const namespaces = storage.namespaces
-    .filter((one) => missing.map(namespaceOf).includes(nameOf(one)))
-    .map((one) => manifestOf(one, "namespaces"));
+    .filter((object) => missing.map(namespaceOf).includes(nameOf(object)))
+    .map((object) => manifestOf(object, "namespaces"));
   const users = [...new Set([...all.map(namespaceOf), ...apps])];
   const share = shareAt(target, place);
   const moved = { claim: part.name ?? "", from: match.from ?? part.name ?? "", below };
@@ -193,20 +198,22 @@ export function withShares(
 ): Recovery {
   const matches = matchesOf(found, former, target);
   const savedExports = matches
-    .filter((one) => mayBeLost(one, loss, target))
-    .map((one) => savedExportOf(one, loss, target));
+    .filter((match) => mayBeLost(match, loss, target))
+    .map((match) => savedExportOf(match, loss, target));
   const leftOut = found.flatMap(({ namespace, part, isFormer }) => {
     const key = programsName(part.name, target);
-    const own = matches.filter((one) => programsName(one.part.name, target) === key);
+    const own = matches.filter((match) => programsName(match.part.name, target) === key);
     if (own.some(({ below }) => below === ".") || (isFormer && !loss.isNewCluster)) return [];
     return `${own.length > 0 ? "the other" : "the shared"} directories in ${former.places.get(key) ?? part.name ?? ""} of ${namespace}: have no place in the stack file`;
   });
   const places = savedExports.map(({ part }) => part.place ?? "");
-  const unsaved = machineSharesOf(target).filter((one) => !places.includes(placeOf(one)));
+  const unsaved = machineSharesOf(target).filter((share) => !places.includes(placeOf(share)));
   const isPartlySaved = (share: AnyShare): boolean =>
-    places.some((one) => one.startsWith(`${placeOf(share)}/`));
+    places.some((savedPlace) => savedPlace.startsWith(`${placeOf(share)}/`));
   // A new cluster would wait in vain for the pods that mount it.
-  const absent = unsaved.find((one) => fateOf(loss, one) === "missing" && !isPartlySaved(one));
+  const absent = unsaved.find(
+    (share) => fateOf(loss, share) === "missing" && !isPartlySaved(share),
+  );
   if (absent && loss.isNewCluster) {
     throw new FixableError(
       `hybrid:${shareKey(absent)}.filesystem: ${absent.node} lacks this disk, and the share has no backup, got "${absent.filesystem ?? ""}"`,
@@ -214,7 +221,7 @@ export function withShares(
     );
   }
   const withoutBackup = machineSharesOf(target)
-    .filter((one) => fateOf(loss, one) === "lost")
+    .filter((share) => fateOf(loss, share) === "lost")
     .map((share) => wholeShareLine(placeOf(share)));
   return savedExports
     .filter(
@@ -231,7 +238,7 @@ export function withShares(
 /** Whether the plan counts this share as lost. */
 export const isWritten = ({ waiting }: Recovery, { namespace, part }: SavedExport): boolean =>
   waiting.some(
-    ({ name, parts }) => name === namespace && parts.some((one) => one.name === part.name),
+    ({ name, parts }) => name === namespace && parts.some((written) => written.name === part.name),
   );
 
 export const writesExport = ({ waiting }: Recovery): boolean =>
@@ -241,19 +248,20 @@ export const writesExport = ({ waiting }: Recovery): boolean =>
 export function withLostExport(recovery: Recovery, saved: SavedExport): Recovery {
   const { namespace, part, users, creates } = saved;
   const added = [...new Set([namespace, ...users])]
-    .filter((name) => !recovery.waiting.some((one) => one.name === name))
+    .filter((name) => !recovery.waiting.some((waiting) => waiting.name === name))
     .map((name): Waiting => ({ name, parts: [], stores: [], isMatched: false, jobs: [] }));
   const awaitedBy = (name: string): readonly string[] =>
-    (recovery.waiting.find((one) => one.name === name)?.exportsOf ?? []).flatMap((one) => [
-      one,
-      ...awaitedBy(one),
-    ]);
+    (recovery.waiting.find((waiting) => waiting.name === name)?.exportsOf ?? []).flatMap(
+      (awaited) => [awaited, ...awaitedBy(awaited)],
+    );
   // Two namespaces must not wait for each other.
   const waits = (name: string): boolean =>
     users.includes(name) && !awaitedBy(namespace).includes(name);
-  const waiting = [...recovery.waiting, ...added].map((one) => {
-    if (one.name === namespace) return { ...one, parts: [...one.parts, part] };
-    return waits(one.name) ? { ...one, exportsOf: [...(one.exportsOf ?? []), namespace] } : one;
+  const waiting = [...recovery.waiting, ...added].map((entry) => {
+    if (entry.name === namespace) return { ...entry, parts: [...entry.parts, part] };
+    return waits(entry.name)
+      ? { ...entry, exportsOf: [...(entry.exportsOf ?? []), namespace] }
+      : entry;
   });
   return {
     ...recovery,

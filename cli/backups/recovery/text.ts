@@ -153,7 +153,7 @@ export function recoveryText(recovery: Recovery): string {
     ...choicesText(recovery),
     ...titledTable(
       "Has survived, and is bound again as it is",
-      volumes.map((one) => [claimOfVolume(one), diskTitle(one)]),
+      volumes.map((volume) => [claimOfVolume(volume), diskTitle(volume)]),
     ),
     exportsText(recovery, true),
     notRestoredText(recovery),

@@ -68,8 +68,8 @@ export async function withOldSnapshots(
   return [
     ...own.value,
     ...old.value
-      .filter((one) => !copied.has(originOf(one)))
-      .map((one) => ({ ...one, isOld: true })),
+      .filter((snapshot) => !copied.has(originOf(snapshot)))
+      .map((snapshot) => ({ ...snapshot, isOld: true })),
   ];
 }
 

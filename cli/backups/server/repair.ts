@@ -55,7 +55,7 @@ async function dropDamage(
   const found = await run({ title: "reading all backups", script: findDamageScript }, "damage");
   if (found.length === 0) return isSecondPass;
   const kinds = damageKinds
-    .map((one) => ({ ...one, ids: ofKind(found, one.kind) }))
+    .map((damage) => ({ ...damage, ids: ofKind(found, damage.kind) }))
     .filter(({ ids }) => ids.length > 0);
   if (kinds.length > 0) {
     app.log(`the backups of ${app.name} are damaged:`);
@@ -67,8 +67,8 @@ async function dropDamage(
   } else {
     app.log(`the backups of ${app.name} lack data, and no file in the bucket is damaged`);
   }
-  const files = kinds.flatMap((one) =>
-    "variable" in one ? one.ids.map((id) => [one.variable, id] as const) : [],
+  const files = kinds.flatMap((damage) =>
+    "variable" in damage ? damage.ids.map((id) => [damage.variable, id] as const) : [],
   );
   do {
     const variables: Record<string, string> = {};

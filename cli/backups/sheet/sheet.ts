@@ -130,7 +130,7 @@ function fieldsIn(text: string, warn: (message: string) => void) {
   for (const [index, line] of text.split(/\r\n|[\r\n\u2028\u2029]/).entries()) {
     const [, name = "", rest = ""] = /^(\w+)\s*:(.*)/.exec(line.trim()) ?? [];
     if (rest === "") continue;
-    const field = sheetFields.find((one) => one.toLowerCase() === name.toLowerCase());
+    const field = sheetFields.find((known) => known.toLowerCase() === name.toLowerCase());
     if (field === undefined) {
       const meant = nearestKey(name.slice(0, 40), sheetFields);
       const fix = meant === undefined ? "correct or remove it" : `begin it with '${meant}:'`;

@@ -62,7 +62,7 @@ function filesBeside(file: string, log: (line: string) => void): Readonly<Record
 export function stackFiles(directory: string, stack: string, log: (line: string) => void) {
   const names = [projectFile(directory), stackFileOf(directory, stack)];
   const existing = names.filter((name) => existsSync(path.join(directory, name)));
-  for (const name of names.filter((one) => !existing.includes(one))) {
+  for (const name of names.filter((file) => !existing.includes(file))) {
     log(`${stack}: ${name} does not exist, so the backup does not contain it`);
   }
   const stackFile = path.join(directory, stackFileOf(directory, stack));
@@ -121,12 +121,12 @@ async function survey(context: StateSource, { settings, signal }: StateBackupReq
     errors.push(error.message);
   };
   const stocks: readonly (Stock | undefined)[] = await Promise.all(
-    all.map((one) => stockAt(context, one).catch(noteError)),
+    all.map((destination) => stockAt(context, destination).catch(noteError)),
   );
   const shared = problems.length === 0 ? stocks.at(-1) : undefined;
   return {
     reached: all.filter((_, index) => stocks[index] !== undefined),
-    stocks: stocks.filter((one) => one !== undefined),
+    stocks: stocks.filter((stock) => stock !== undefined),
     isComplete: shared !== undefined && shared.doubt === undefined,
     errors,
     noteError,
@@ -189,7 +189,7 @@ export async function backUpStack(
   for (const destination of reached)
     await store(archive, descent, destination, request).catch(noteError);
   if (errors.length > 0) throw new BackupError(errors.join("\n"));
-  return { destinations: reached.map((one) => one.store.root), warnings };
+  return { destinations: reached.map((destination) => destination.store.root), warnings };
 }
 
 export const nothingBackedUp = "nothing was backed up: no stack has resources";

@@ -94,7 +94,9 @@ export async function listStateBackups(
   const { backups, errors } = await listBackups(await destinationsOf(context, settings, signal));
   if (errors.length > 0) throw new BackupError(errors.join("\n"));
   const project = projectName(directory);
-  return backups.filter((one) => one.project === project && one.stack === stack && one.isVerified);
+  return backups.filter(
+    (backup) => backup.project === project && backup.stack === stack && backup.isVerified,
+  );
 }
 
 function deviceOf(folder: string): number | undefined {

@@ -28,7 +28,9 @@ export const furthestAhead = <Backup extends Pick<StoredBackup, "descent">>(
   backups: readonly Backup[],
 ): (Backup & { readonly descent: Descent }) | undefined =>
   backups
-    .filter((one): one is Backup & { readonly descent: Descent } => one.descent !== undefined)
+    .filter(
+      (backup): backup is Backup & { readonly descent: Descent } => backup.descent !== undefined,
+    )
     .toSorted((a, b) => comparePositions(a.descent, b.descent))
     .at(-1);
 
@@ -51,7 +53,7 @@ export async function stockAt(
 ): Promise<Stock> {
   const [{ root }, project] = [destination.store, projectName(directory)];
   const backups = (await destination.store.list()).filter(
-    (one) => one.project === project && one.stack === stack && one.isVerified,
+    (backup) => backup.project === project && backup.stack === stack && backup.isVerified,
   );
   const last = backups.at(-1);
   const isUnrecorded = last !== undefined && last.descent === undefined;
@@ -76,7 +78,9 @@ export function outdatedBy(
   if (newest === undefined || comparePositions(positionOf(state), newest.descent) >= 0)
     return undefined;
   const time = newest.time.toISOString();
-  const isLast = stocks.every(({ backups }) => backups.every((one) => one.time <= newest.time));
+  const isLast = stocks.every(({ backups }) =>
+    backups.every((stored) => stored.time <= newest.time),
+  );
   const backup = `the backup of ${time} at ${newest.root}`;
   const restore = `hybrid state restore --stack ${stack} --replace --with-project${isLast ? "" : ` --at ${time}`}`;
   const supersede = `hybrid state backup --stack ${stack} --supersede`;

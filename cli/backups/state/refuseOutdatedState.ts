@@ -16,9 +16,9 @@ async function stocksOf(context: StackContext, settings: StateBackupSettings): P
   const timeout = AbortSignal.timeout(timeoutSeconds * 1_000);
   const signal = AbortSignal.any([context.interruption, timeout]);
   const { all, problems } = await destinationsOf(context, settings, signal);
-  const stocks = all.map((one) =>
-    stockAt(context, one).catch((error: unknown) =>
-      unknownStock(timeout.aborted ? `${one.store.root} does not respond` : error),
+  const stocks = all.map((destination) =>
+    stockAt(context, destination).catch((error: unknown) =>
+      unknownStock(timeout.aborted ? `${destination.store.root} does not respond` : error),
     ),
   );
   return [...(await Promise.all(stocks)), ...problems.map(unknownStock)];

@@ -82,7 +82,9 @@ export class Remote {
       readonly Path: string;
       readonly Size: number;
     }[];
-    const descents = new Map(files.map(({ Path }) => readDescentPath(Path)).filter((one) => !!one));
+    const descents = new Map(
+      files.map(({ Path }) => readDescentPath(Path)).filter((entry) => !!entry),
+    );
     return files
       .flatMap(({ Path: path, Size: sizeBytes }) => {
         const name = readObjectPath(path);

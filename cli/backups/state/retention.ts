@@ -29,7 +29,7 @@ function hasSuccessor(
 ): boolean {
   const line = new Set([backup]);
   for (const earlier of line) {
-    for (const later of all.filter((one) => succeeds(one, earlier))) {
+    for (const later of all.filter((candidate) => succeeds(candidate, earlier))) {
       if (test(later)) return true;
       line.add(later);
     }
@@ -55,5 +55,7 @@ export function expiredBackups<Name extends Backup>(
   return past
     .slice(Math.max(1, count))
     .filter(isOld)
-    .filter((one) => hasSuccessor(one, backups, (later) => later.time > one.time && isOld(later)));
+    .filter((backup) =>
+      hasSuccessor(backup, backups, (later) => later.time > backup.time && isOld(later)),
+    );
 }

@@ -60,7 +60,7 @@ export async function selectStateBackup(
   log(`searching for backups on ${roots.join(" and ")} …`);
   const listed = await listBackups(sources);
   const verified = listed.backups.filter(({ isVerified }) => isVerified);
-  const backups = verified.filter((one) => one.project === project && one.stack === stack);
+  const backups = verified.filter((backup) => backup.project === project && backup.stack === stack);
   if (listed.errors.length > 0 && backups.length === 0)
     throw new BackupError(listed.errors.join("\n"), undefined, {
       summary: listed.summaries.join("\n"),
@@ -78,7 +78,7 @@ export async function selectStateBackup(
       `\nFix: select one with --at, for example: ${command} --at ${oldest.time.toISOString()}`,
     );
   }
-  const others = [...new Set(verified.map((one) => `${one.project}/${one.stack}`))];
+  const others = [...new Set(verified.map((backup) => `${backup.project}/${backup.stack}`))];
   const [root = ""] = roots;
   const otherStack = others[0]?.split("/")[1];
   if (otherStack === undefined) {

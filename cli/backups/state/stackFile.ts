@@ -48,7 +48,7 @@ export function restoreStackFile(
   }
   const current = readText(file);
   if (current === text) return;
-  const encryptionOf = (one: string): unknown => topLevelValues(name, one, encryptionKeys);
+  const encryptionOf = (content: string): unknown => topLevelValues(name, content, encryptionKeys);
   if (!isDeepStrictEqual(encryptionOf(current), encryptionOf(text))) {
     throw new BackupError(
       `${name}: its secrets are encrypted with another key than those of the backup`,

@@ -68,7 +68,10 @@ export async function removeExpired(
   );
   const removed = [...expiredBackups(verified, keep, now), ...failedUploads];
   await remote.remove(
-    removed.flatMap((one) => [one.path, ...(one.descent ? [descentPath(one, one.descent)] : [])]),
+    removed.flatMap((backup) => [
+      backup.path,
+      ...(backup.descent ? [descentPath(backup, backup.descent)] : []),
+    ]),
   );
   for (const { path } of removed) log(`${stack}: deleted ${path}`);
 }

@@ -38,13 +38,15 @@ export async function readSnapshots(
 
 /** Turns the record of a failed run into a tag of its snapshot. */
 export function withFailedRuns(all: readonly JsonObject[]): readonly JsonObject[] {
-  const isRecord = (one: JsonObject): boolean => textAt(one, "hostname") === failedRun;
+  const isRecord = (snapshot: JsonObject): boolean => textAt(snapshot, "hostname") === failedRun;
   const failed = new Set(all.filter(isRecord).flatMap(tagsOf));
   const hasFailed = (tag: string): boolean => tag.startsWith(snapshotTags.run) && failed.has(tag);
   return all
-    .filter((one) => !isRecord(one))
-    .map((one) =>
-      tagsOf(one).some(hasFailed) ? { ...one, tags: [...tagsOf(one), failedRun] } : one,
+    .filter((snapshot) => !isRecord(snapshot))
+    .map((snapshot) =>
+      tagsOf(snapshot).some(hasFailed)
+        ? { ...snapshot, tags: [...tagsOf(snapshot), failedRun] }
+        : snapshot,
     );
 }
 

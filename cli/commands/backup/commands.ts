@@ -52,9 +52,9 @@ export async function listScope(
   isJson: boolean,
 ): Promise<{ readonly text: string; readonly code: number }> {
   const holders = scope.holders.toSorted(
-    (one, other) =>
-      Number(other.kind === "snapshot") - Number(one.kind === "snapshot") ||
-      one.owner.localeCompare(other.owner),
+    (a, b) =>
+      Number(b.kind === "snapshot") - Number(a.kind === "snapshot") ||
+      a.owner.localeCompare(b.owner),
   );
   const listed = await forEachHolder(
     holders,

@@ -52,7 +52,7 @@ function untilDone(
 }
 
 const isAmong = (some: readonly { readonly id: number }[], id: number | null): boolean =>
-  some.some((one) => one.id === id);
+  some.some((object) => object.id === id);
 
 /** Lets Hetzner delete the servers and the addresses of the state, but no other address with its server. */
 export async function removeProtections(context: DestroySteps, plan: DestroyPlan): Promise<void> {
@@ -61,16 +61,16 @@ export async function removeProtections(context: DestroySteps, plan: DestroyPlan
   await untilDone(context, "the removal of the protections", async () => {
     const now: HetznerObjects = await hetznerObjects(vps);
     const adopted = now.addresses.filter(
-      (one) =>
-        one.auto_delete &&
-        isAmong(plan.servers, one.assignee_id) &&
-        plan.adoptedAddresses.includes(one.id),
+      (address) =>
+        address.auto_delete &&
+        isAmong(plan.servers, address.assignee_id) &&
+        plan.adoptedAddresses.includes(address.id),
     );
     const servers = now.servers.filter(
-      (one) => one.protection.delete && isAmong(plan.servers, one.id),
+      (server) => server.protection.delete && isAmong(plan.servers, server.id),
     );
     const addresses = now.addresses.filter(
-      (one) => one.protection.delete && isAmong(plan.addresses, one.id),
+      (address) => address.protection.delete && isAmong(plan.addresses, address.id),
     );
     for (const address of adopted) await keepAddress(vps, address);
     for (const server of servers) await unprotectServer(vps, server);
@@ -99,7 +99,9 @@ export async function deleteResources(
   const { pulumi, interruption } = context;
   const keys = new Set(deleted.map(referenceOf));
   const left = async (): Promise<readonly Resource[]> =>
-    (await pulumi.state()).deployment.resources.filter((one) => keys.has(referenceOf(one)));
+    (await pulumi.state()).deployment.resources.filter((resource) =>
+      keys.has(referenceOf(resource)),
+    );
   const engine = async (args: readonly string[], resources: readonly Resource[]) => {
     interruption.throwIfAborted();
     // Without a target, the engine would take every resource.
@@ -112,13 +114,13 @@ export async function deleteResources(
   // A killed engine has left its lock.
   if (result.code !== 0 && result.code !== 128 + 9) {
     const readable = (await left()).filter(
-      (one) => isReal(one) && one.type !== resourceType.homeVm,
+      (resource) => isReal(resource) && resource.type !== resourceType.homeVm,
     );
     const { output } = await engine(["refresh"], readable);
     const gone = readable.filter(
-      (one) =>
-        isOfProgram(one) &&
-        missingAccounts.some(([error, type]) => error.test(output) && type.test(one.type)),
+      (resource) =>
+        isOfProgram(resource) &&
+        missingAccounts.some(([error, type]) => error.test(output) && type.test(resource.type)),
     );
     if (gone.length > 0) await pulumi.importState(without(await pulumi.state(), gone));
     result = await engine(destroy, await left());

@@ -20,7 +20,7 @@ export async function machinesIn(
     async ({ name, address, mac }): Promise<OwnMachines> => {
       if (address !== "") return [{ name, address, mac }];
       // A failed deployment can have sent a machine config that the state lacks.
-      const node = nodes.find((one) => one.name === name);
+      const node = nodes.find((candidate) => candidate.name === name);
       if (!isOwnMachine(node)) return [];
       const answer = await new Machines(context, resources).read(node.address);
       const mayBeNode = "cause" in answer || (hasMac(answer, mac) && answer.isNode);
@@ -29,7 +29,7 @@ export async function machinesIn(
   );
   const deployed = (await Promise.all(found)).flat();
   const all = [...remainsIn(resources).unresetMachines, ...deployed];
-  return [...new Map(all.map((one) => [one.mac, one])).values()];
+  return [...new Map(all.map((machine) => [machine.mac, machine])).values()];
 }
 
 export async function silentMachines(
@@ -41,7 +41,7 @@ export async function silentMachines(
     all.map(({ address }) => new Machines(context, resources).read(address)),
   );
   return all.filter(
-    ({ mac }, index) => !answers.slice(index, index + 1).some((one) => hasMac(one, mac)),
+    ({ mac }, index) => !answers.slice(index, index + 1).some((answer) => hasMac(answer, mac)),
   );
 }
 
@@ -62,7 +62,7 @@ export async function resetMachines(
     await silentMachines(context, resources, all),
     new Machines(context, resources),
   ];
-  const answering = all.filter((one) => !silent.includes(one));
+  const answering = all.filter((machine) => !silent.includes(machine));
   for (const machine of answering) {
     const answer = await machines.reset(context, machine);
     if ("cause" in answer) throw new Error(`${machine.name} was not reset: ${answer.cause}`);

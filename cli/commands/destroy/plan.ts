@@ -47,7 +47,9 @@ interface Input {
 
 /** The resources of one type that the engine deletes with an account. */
 const deletedWith = ({ deleted }: Fates, type: string, provider?: string): readonly Resource[] =>
-  deleted.filter((one) => one.type === type && one.provider === provider && isReal(one));
+  deleted.filter(
+    (resource) => resource.type === type && resource.provider === provider && isReal(resource),
+  );
 
 function atHetzner({ fates, claims, accounts, inventory: { vps } }: Input) {
   if (vps === undefined)
@@ -62,7 +64,7 @@ function atHetzner({ fates, claims, accounts, inventory: { vps } }: Input) {
   const inState = (type: string): readonly Resource[] =>
     deletedWith(fates, type, accounts.vps?.provider);
   const isNamed = (type: string, { id }: { readonly id: number }): boolean =>
-    inState(type).some((one) => one.id === `${id}`);
+    inState(type).some((resource) => resource.id === `${id}`);
   const servers = vps.servers.filter((server) => isNamed(resourceType.server, server));
   const isOurs = (id: number | null): boolean => servers.some((server) => server.id === id);
   const addresses = vps.addresses.filter((address) => isNamed(resourceType.primaryIp, address));
@@ -120,8 +122,10 @@ function atHome({ settings, fates, claims, accounts, inventory: { home } }: Inpu
       continue;
     }
     // Proxmox VE has deleted its entries in HA with it.
-    const isEntry = (one: Resource): boolean =>
-      one.parent === vm.parent && isOfProgram(one) && one.type.startsWith("proxmoxve:index/ha");
+    const isEntry = (resource: Resource): boolean =>
+      resource.parent === vm.parent &&
+      isOfProgram(resource) &&
+      resource.type.startsWith("proxmoxve:index/ha");
     gone.push(vm, ...fates.deleted.filter(isEntry));
   }
   const isOurs = (guest: string): boolean =>
@@ -131,7 +135,7 @@ function atHome({ settings, fates, claims, accounts, inventory: { home } }: Inpu
     const claim = claimOfDisk(located.claims, disk)?.name;
     return claim === undefined || !disk.usedBy.every(isOurs) ? [] : [{ ...disk, claim }];
   });
-  const others = home.disks.filter((other) => !disks.some((disk) => isSameDisk(disk, other)));
+  const others = home.disks.filter((listed) => !disks.some((disk) => isSameDisk(disk, listed)));
   return { gone, hosts, ...located, disks, staying: { ...home, disks: others } };
 }
 
@@ -143,7 +147,7 @@ export function planOf(input: Input): DestroyPlan {
     ...input.fates,
     ...vps,
     ...home,
-    deleted: input.fates.deleted.filter((one) => !gone.includes(one)),
+    deleted: input.fates.deleted.filter((resource) => !gone.includes(resource)),
     gone,
     staying: { vps: vps.staying, home: home.staying },
   };
@@ -158,14 +162,16 @@ export function survivorsOf(plan: DestroyPlan, { vps, home }: Inventory): readon
     planned: readonly Pick<Server, "id">[],
     now: readonly Pick<Server, "id" | "name">[] = [],
   ): readonly string[] =>
-    now.filter(({ id }) => planned.some((one) => one.id === id)).map(({ name }) => name);
+    now.filter(({ id }) => planned.some((object) => object.id === id)).map(({ name }) => name);
   const isListed = ({ type, id }: Resource): boolean =>
     type === resourceType.homeVm && (home?.guests ?? []).some(({ vmid }) => `${vmid}` === id);
   return [
     ...among(plan.servers, vps?.servers),
     ...among(plan.addresses, vps?.addresses),
     ...among(plan.volumes, vps?.volumes),
-    ...plan.deleted.filter((one) => isOfProgram(one) && isListed(one)).map(resourceNameOf),
+    ...plan.deleted
+      .filter((resource) => isOfProgram(resource) && isListed(resource))
+      .map(resourceNameOf),
     ...(home?.disks ?? [])
       .filter((left) => plan.disks.some((disk) => isSameDisk(disk, left)))
       .map(({ volid, host }) => `${volid} on ${host}`),

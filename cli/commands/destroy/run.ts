@@ -215,7 +215,7 @@ async function begin(
   const state = await pulumi.state();
   const shown = [...plan.kept, ...plan.inCluster, ...plan.deleted, ...plan.gone].map(referenceOf);
   const known = new Set(shown);
-  if (state.deployment.resources.some((one) => !known.has(referenceOf(one)))) {
+  if (state.deployment.resources.some((resource) => !known.has(referenceOf(resource)))) {
     throw new FixableError(
       "the state: changed during this run. Nothing was deleted",
       "run the command again",
@@ -292,10 +292,10 @@ async function report(
     lines.length === 0
       ? "The vendors report nothing that is left."
       : "Others may use some of this. Delete what nobody needs in the vendor's console.";
-  const onMachines = (destruction.machines ?? []).map((one) =>
-    silent.includes(one)
-      ? `warning: ${notResetText(one)}`
-      : `${one.name} keeps Talos and the volumes of its applications. To erase them: docs/machines.md#erase-a-disk`,
+  const onMachines = (destruction.machines ?? []).map((machine) =>
+    silent.includes(machine)
+      ? `warning: ${notResetText(machine)}`
+      : `${machine.name} keeps Talos and the volumes of its applications. To erase them: docs/machines.md#erase-a-disk`,
   );
   const hasVendors =
     accounts.vps !== undefined || accounts.home !== undefined || onMachines.length === 0;

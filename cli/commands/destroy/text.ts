@@ -46,7 +46,7 @@ function serverDetails(server: Resource): string {
   const order = { serverType: textAt(inputs, "serverType"), location: textAt(inputs, "location") };
   const orderedOn = textAt(inputs, "labels", orderedOnLabel) || undefined;
   const [held, today] = [{ ...order, orderedOn }, order].map(
-    (one) => serverPrice(hetznerPrices, one)?.euros,
+    (priced) => serverPrice(hetznerPrices, priced)?.euros,
   );
   const prices =
     held && today && held < today
@@ -71,9 +71,9 @@ const kindOf = ({ type }: Resource): string =>
     .toLowerCase();
 
 const machineRows: Readonly<Record<string, (resource: Resource) => Row>> = {
-  [resourceType.server]: (one) => ["server", resourceNameOf(one), serverDetails(one)],
-  [resourceType.homeVm]: (one) => ["VM", resourceNameOf(one), `ID ${one.id ?? ""}, with its disks`],
-  [resourceType.primaryIp]: (one) => ["address", textAt(outputsOf(one), "ipAddress"), ""],
+  [resourceType.server]: (server) => ["server", resourceNameOf(server), serverDetails(server)],
+  [resourceType.homeVm]: (vm) => ["VM", resourceNameOf(vm), `ID ${vm.id ?? ""}, with its disks`],
+  [resourceType.primaryIp]: (address) => ["address", textAt(outputsOf(address), "ipAddress"), ""],
 };
 
 function deletedRows({ deleted, volumes, disks }: DestroyPlan): readonly Row[] {
@@ -82,7 +82,7 @@ function deletedRows({ deleted, volumes, disks }: DestroyPlan): readonly Row[] {
   const kinds = [...new Set(others.filter(isOfProgram).map(kindOf))];
   return [
     ...Object.entries(machineRows).flatMap(([type, rowOf]) =>
-      real.filter((one) => one.type === type).map(rowOf),
+      real.filter((resource) => resource.type === type).map(rowOf),
     ),
     ...volumes.map(({ claim, size }) => ["volume", claim, `${size} GB at Hetzner`]),
     ...disks.map(({ claim, size, datastore, host, isShared }) => [
@@ -91,8 +91,8 @@ function deletedRows({ deleted, volumes, disks }: DestroyPlan): readonly Row[] {
       `${gib(size)} on ${datastore}${isShared ? "" : ` of ${host}`}`,
     ]),
     ...others
-      .filter((one) => !isOfProgram(one))
-      .map((one) => ["your own", resourceNameOf(one), one.type]),
+      .filter((resource) => !isOfProgram(resource))
+      .map((resource) => ["your own", resourceNameOf(resource), resource.type]),
     ...(kinds.length === 0 ? [] : [["other", "", kinds.join(", ")]]),
   ];
 }
@@ -134,7 +134,9 @@ export function stayingLines(
 
 function bucketsOf(settings: Settings): readonly string[] {
   const all = [settings.appBackups, ...backupJobs(settings).map((job) => job.settings)];
-  return [...new Set(all.flatMap((one) => (one ? [`${one.bucket} at ${one.endpoint}`] : [])))];
+  return [
+    ...new Set(all.flatMap((target) => (target ? [`${target.bucket} at ${target.endpoint}`] : []))),
+  ];
 }
 
 function keptRows({ kept }: DestroyPlan, settings: Settings): readonly Row[] {
@@ -149,7 +151,7 @@ function keptRows({ kept }: DestroyPlan, settings: Settings): readonly Row[] {
     ]),
     ...kept
       .filter(isProtectedByOwner)
-      .map((one) => ["protected", `${resourceNameOf(one)} (${one.type})`]),
+      .map((resource) => ["protected", `${resourceNameOf(resource)} (${resource.type})`]),
     ["names", "domains, delegations and records at your registrar and DNS provider"],
   ];
 }
@@ -188,9 +190,9 @@ export function destructionText(
     ]),
     ...section("This is kept", [
       ...machines.map(({ name }) => ["volumes", `those of applications on the disks of ${name}`]),
-      ...machineSharesOf(settings).map((one) => [
+      ...machineSharesOf(settings).map((share) => [
         "share",
-        `${shareName(one)}, with its files on ${one.node}`,
+        `${shareName(share)}, with its files on ${share.node}`,
       ]),
       ...keptRows(plan, settings),
     ]),

@@ -23,8 +23,9 @@ export async function removeLostEntries(
   if (service === undefined) return;
   const nodeNames: string[] = [];
   for (const name of lostNodes) {
-    if (resources.some((one) => isMachine(one) && resourceNameOf(one) === name)) continue;
-    const node = nodes.find((one) => one.name === name);
+    if (resources.some((resource) => isMachine(resource) && resourceNameOf(resource) === name))
+      continue;
+    const node = nodes.find((candidate) => candidate.name === name);
     if (isOwnMachine(node)) {
       // No vendor lists it. A run on another workstation may have configured it, unless it is in maintenance mode.
       const answer = await new Machines(run, resources).read(node.address);

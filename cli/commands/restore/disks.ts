@@ -159,7 +159,7 @@ export function disksOfLiveCluster(
     return onLostNodes.includes(nameOf(volume)) || isGoneAtVendor(volume, views);
   };
   const isFree = ({ volume }: Namesake): boolean =>
-    !volumes.some((other) => hasSameDisk(other, volume));
+    !volumes.some((existing) => hasSameDisk(existing, volume));
   const looks = claims.map((claim): Look => {
     const former = findNamed(volumes, volumeNameOf(claim));
     const namesakes = namesakesOf(claim, views, settings).filter(isFree);

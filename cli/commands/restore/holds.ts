@@ -134,7 +134,7 @@ class NodeUse {
   /** Of a database that runs, and has other instances. */
   #isSpareReplica(claim: PersistentVolumeClaim): boolean {
     const instances = this.facts.claims.filter(
-      (other) => namespaceOf(other) === namespaceOf(claim) && clusterOf(other) === clusterOf(claim),
+      (peer) => namespaceOf(peer) === namespaceOf(claim) && clusterOf(peer) === clusterOf(claim),
     );
     const isReplicated = clusterOf(claim) !== "" && instances.length > 1;
     return this.silent.hasJoined && isReplicated && !this.#isUnfinished(this.#ownerOf(claim));

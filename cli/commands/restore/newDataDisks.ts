@@ -23,13 +23,13 @@ export const withDataDisks = (
   resources: readonly Resource[],
   names: readonly string[],
 ): readonly Resource[] =>
-  resources.map((one) => {
-    const node = machinesNamed(run, names).find(({ name }) => name === resourceNameOf(one));
-    if (node === undefined || !isOwnMachineUrn(one.urn)) return one;
+  resources.map((resource) => {
+    const node = machinesNamed(run, names).find(({ name }) => name === resourceNameOf(resource));
+    if (node === undefined || !isOwnMachineUrn(resource.urn)) return resource;
     const { dataDisk, volumesGiB } = machineKeysOf(node.machine);
-    const keepers = { ...objectAt(outputsOf(one), "keepers"), dataDisk, volumesGiB };
-    const [inputs, outputs] = [objectAt(inputsOf(one)), objectAt(outputsOf(one))];
-    return { ...one, inputs: { ...inputs, keepers }, outputs: { ...outputs, keepers } };
+    const keepers = { ...objectAt(outputsOf(resource), "keepers"), dataDisk, volumesGiB };
+    const [inputs, outputs] = [objectAt(inputsOf(resource)), objectAt(outputsOf(resource))];
+    return { ...resource, inputs: { ...inputs, keepers }, outputs: { ...outputs, keepers } };
   });
 
 export async function recordDataDisks(run: RestoreRun, names: readonly string[]): Promise<void> {

@@ -36,6 +36,11 @@ export interface MachineView {
   readonly hasNewDisk?: true;
 }
 
+const withoutPartition: DiskDoubt = {
+  cause: "has no partition with volumes",
+  fix: "docs/machines.md#other-hardware",
+};
+
 const locked: DiskDoubt = {
   cause: "its volumes are locked, because they are encrypted for another mainboard",
   fix: "docs/machines.md#other-hardware",
@@ -108,11 +113,7 @@ export function doubtOf(
   claims: readonly PersistentVolumeClaim[],
 ): readonly string[] {
   if (volumes !== "unknown" || (!doubt && claims.length === 0)) return [];
-  const { cause, fix } =
-    doubt ??
-    ("cause" in answer
-      ? answer
-      : { cause: "has no partition with volumes", fix: "docs/machines.md#other-hardware" });
+  const { cause, fix } = doubt ?? ("cause" in answer ? answer : withoutPartition);
   const names = claims.map(qualifiedName).join(", ");
   return [`${node.name}: ${cause}${names && `. These volumes may be lost: ${names}`}. Fix: ${fix}`];
 }

@@ -17,7 +17,7 @@ export const deployedAppsIn = (resources: readonly Resource[]): readonly string[
     : undefined;
 
 const imagesOf = (resources: readonly Resource[]) =>
-  imagesIn(resources.map((one) => ({ urn: one.urn, inputs: inputsOf(one) })));
+  imagesIn(resources.map((resource) => ({ urn: resource.urn, inputs: inputsOf(resource) })));
 
 /** The image of each application's main container. */
 export const mainImagesIn = (resources: readonly Resource[]): Readonly<Record<string, string>> =>

@@ -68,7 +68,7 @@ export async function unmetRequirements(
   const findings = [
     ...(await runChecks(run, checks)).filter(({ outcome }) => outcome !== "ok"),
     ...findingsOfNew(views.machines ?? [], created).filter(({ outcome }) => outcome === "problem"),
-  ].map((one) => maskSecrets(findingText(one), secrets));
+  ].map((finding) => maskSecrets(findingText(finding), secrets));
   if (findings.length > 0) return findings;
   const silent = Object.entries(views.silence).map(
     ([site, cause]) => `${site}: ${cause}. Fix: hybrid doctor`,
@@ -86,9 +86,11 @@ export async function roomNotes(
   run: RestoreRun,
   loss?: Pick<Loss, "storage" | "lostClaims">,
 ): Promise<readonly string[]> {
-  const kept = loss?.storage.claims.filter((one) => !loss.lostClaims.includes(qualifiedName(one)));
+  const kept = loss?.storage.claims.filter(
+    (claim) => !loss.lostClaims.includes(qualifiedName(claim)),
+  );
   const findings = await claimsWithoutRoom(run, () => Promise.resolve(kept ?? []));
-  return findings.map((one) => `warning: ${findingText(one)}`);
+  return findings.map((finding) => `warning: ${findingText(finding)}`);
 }
 
 /** A GPU that shares its IOMMU group only warns. @param created the nodes that get a new machine */

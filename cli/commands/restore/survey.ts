@@ -187,8 +187,8 @@ async function propose(
     doubts: ofShares,
     refusals,
   } = surveyShares(run.settings, isSettled || !isNewCluster ? resources : [], views.machines);
-  const newDataDisks = (views.machines ?? []).flatMap((one) =>
-    one.hasNewDisk ? one.node.name : [],
+  const newDataDisks = (views.machines ?? []).flatMap((view) =>
+    view.hasNewDisk ? view.node.name : [],
   );
   const blocking = [...ofDisks, ...refusals];
   const confirm = blocking.length === 0 ? momentOptionsOf(run).confirm : undefined;
@@ -284,7 +284,7 @@ async function propose(
 /** A vendor knows the fate of each server and VM. */
 function refuseUnknownLoss({ options, settings }: RestoreRun): void {
   const names = ["home", "vps", ...settings.nodes.filter(isOwnMachine).map(({ name }) => name)];
-  const wrong = options.lost.find((one) => !names.includes(one));
+  const wrong = options.lost.find((name) => !names.includes(name));
   if (wrong !== undefined)
     throw new UsageError(
       `--lost: expected one of ${names.join(", ")}, got ${formatValue(wrong)}`,

@@ -11,7 +11,7 @@ export const unfitClaims = (
   volumes: readonly PersistentVolume[],
 ): readonly string[] =>
   claimSettings(settings).flatMap(({ claim, path, value, storageClass }) => {
-    const volume = volumes.find((one) => claimOfVolume(one) === claim);
+    const volume = volumes.find((candidate) => claimOfVolume(candidate) === claim);
     if (volume === undefined) return [];
     const disk = `hybrid:${path}: the surviving disk of ${claim} has`;
     const former = storageClassOf(volume);

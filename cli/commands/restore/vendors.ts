@@ -87,7 +87,7 @@ export function unlistedDatastores(
 ): readonly UnlistedPlace[] {
   // Each host also names the datastores that are restricted to others. A disabled one is enabled on no host.
   const isOfOtherHosts = ({ storage, enabled }: DatastoreOfHost): boolean =>
-    !enabled && datastores.some((other) => other.storage === storage && other.enabled);
+    !enabled && datastores.some((listing) => listing.storage === storage && listing.enabled);
   return datastores
     .filter((entry) => used.includes(entry.storage) && !listsDisks(entry) && !isOfOtherHosts(entry))
     .map(({ host, storage }) => ({ host, datastore: storage }));

@@ -101,7 +101,8 @@ function judgedNodes(evidence: Evidence): readonly JudgedNode[] {
       );
       const own = resources.find(({ parent, urn }) => parent === node.urn && isOwnMachineUrn(urn));
       const isOwn =
-        own !== undefined || views.machines?.some((one) => one.node.name === resourceNameOf(node));
+        own !== undefined ||
+        views.machines?.some((view) => view.node.name === resourceNameOf(node));
       // A machine in maintenance mode states its own loss.
       const isStated = isOwn
         ? own === undefined || hardwareOf(views, own) !== undefined
@@ -148,7 +149,7 @@ export function verdictOf(evidence: Evidence): Verdict {
     node.role === "worker" &&
     node.isOwnMachine &&
     node.fate === "unknown" &&
-    !views.machines?.some((one) => one.node.name === node.name && "links" in one.answer)
+    !views.machines?.some((view) => view.node.name === node.name && "links" in view.answer)
       ? { ...node, fate: "exists" }
       : node,
   );

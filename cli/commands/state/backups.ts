@@ -40,8 +40,8 @@ export async function run(
     }),
   );
   if (options.json) terminal.json(backups);
-  for (const one of options.json ? [] : backups) {
-    const { time, project, stack, sizeBytes, isVerified, destination } = one;
+  for (const backup of options.json ? [] : backups) {
+    const { time, project, stack, sizeBytes, isVerified, destination } = backup;
     const place = settings.usesBucket ? `  ${destination}` : "";
     const note = isVerified ? "" : "  not verified: the upload failed or is still running";
     terminal.print(`${time.toISOString()}  ${project}/${stack}  ${sizeBytes} bytes${place}${note}`);

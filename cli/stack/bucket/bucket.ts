@@ -105,7 +105,7 @@ export class Folder {
         sizeBytes: numberAt(file, "Size"),
       }))
       .filter(({ sizeBytes }) => sizeBytes > 0)
-      .toSorted((one, other) => one.time.getTime() - other.time.getTime());
+      .toSorted((a, b) => a.time.getTime() - b.time.getTime());
   }
 }
 

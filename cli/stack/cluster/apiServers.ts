@@ -125,7 +125,7 @@ export class ApiServers {
     const { server, otherServers = [], credentials, identify, explain } = this.#route();
     if (this.#connections.length === 0) {
       const first = new Connection(server, credentials);
-      this.#connections = [first, ...otherServers.map((other) => first.to(other))];
+      this.#connections = [first, ...otherServers.map((server) => first.to(server))];
     }
     await this.probe().catch((error: unknown) => {
       explain?.(error as Error);
@@ -160,7 +160,7 @@ export class ApiServers {
       (await Promise.any([first, ...all.slice(1).map(ask)]).catch((error: unknown) => {
         throw (error as AggregateError).errors[0];
       }));
-    this.#connections = [chosen, ...all.filter((other) => other !== chosen)];
+    this.#connections = [chosen, ...all.filter((connection) => connection !== chosen)];
     return chosen;
   }
 }

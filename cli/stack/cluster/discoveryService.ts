@@ -93,7 +93,7 @@ export class DiscoveryService {
     ];
     const last = (...path: readonly string[]): Json | undefined =>
       documents
-        .map((one) => valueAt(one, "cluster", ...path))
+        .map((document) => valueAt(document, "cluster", ...path))
         .findLast((value) => value !== undefined);
     const registry = ["discovery", "registries", "service"];
     if (last("discovery", "enabled") === false || last(...registry, "disabled") === true)
@@ -118,10 +118,10 @@ export class DiscoveryService {
     const redirect = textAt(await this.#call("Hello"), "redirect", "endpoint");
     if (redirect !== "") this.endpoint = `${new URL(this.endpoint).protocol}//${redirect}/`;
     return objectsAt(await this.#call("List"), "affiliates")
-      .filter((one) =>
-        nodeNames.includes(nodeNameIn(Buffer.from(textAt(one, "data"), "base64"), key)),
+      .filter((affiliate) =>
+        nodeNames.includes(nodeNameIn(Buffer.from(textAt(affiliate, "data"), "base64"), key)),
       )
-      .map((one) => textAt(one, "id"));
+      .map((affiliate) => textAt(affiliate, "id"));
   }
 
   /** @param ids from `idsOf` */

@@ -101,10 +101,10 @@ async function compareNodes(suspect: Suspect): Promise<Error | undefined> {
   const found = objectsAt(list, "items").map(nameOf);
   const { rank, isProof } = fitOf(suspect, suspect.stack, found);
   const best = stacksWithCluster(suspect.directory)
-    .filter((other) => other !== suspect.stack)
-    .reduce((highest, other) => {
+    .filter((stack) => stack !== suspect.stack)
+    .reduce((highest, rival) => {
       try {
-        return Math.max(highest, fitOf(suspect, other, found).rank);
+        return Math.max(highest, fitOf(suspect, rival, found).rank);
       } catch {
         // The broken file of another stack stops no command of this one.
         return highest;

@@ -30,7 +30,9 @@ function ruleOf([use, entry]: readonly [string, ReadyMade]): readonly object[] {
   ];
 }
 
-const entries = Object.entries<ReadyMade>(readyMadeEntries).filter((one) => ruleOf(one).length > 0);
+const entries = Object.entries<ReadyMade>(readyMadeEntries).filter(
+  (entry) => ruleOf(entry).length > 0,
+);
 
 const suffixes = entries.flatMap(([, { tagSuffix }]) => tagSuffix?.replaceAll(".", "[.]") ?? []);
 

@@ -237,7 +237,7 @@ export function withKeys(written: string, section: string, added: object): strin
 /** @returns the text unchanged if the key is in no map */
 function withValue(text: string, keys: Path, value: string): string {
   const { yaml, documentPath } = parseStackFile(text, features);
-  const [node, map] = [keys, keys.slice(0, -1)].map((one) => yaml.nodeAt(documentPath(one)));
+  const [node, map] = [keys, keys.slice(0, -1)].map((path) => yaml.nodeAt(documentPath(path)));
   if (isScalar(node)) {
     const [start, end] = rangeOf(node);
     // A plain version could be read as a number.

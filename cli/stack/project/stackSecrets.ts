@@ -26,7 +26,7 @@ export class StackSecrets {
 
   /** Pulumi writes all values again as it has read them: 1.10 becomes 1.1. @throws ConfigError with such values */
   public refuseMisreadValues(): void {
-    const misread = this.file.problems.filter((one) => one.isMisread && !one.isWarning);
+    const misread = this.file.problems.filter((problem) => problem.isMisread && !problem.isWarning);
     if (misread.length > 0) throw new ConfigError(misread, this.context.stack, this.file);
   }
 

@@ -63,8 +63,8 @@ export function withDestruction(
   const outputs = destroying
     ? { destroying }
     : { ...(keptClaims && { keptClaims }), ...(unresetMachines.length > 0 && { unresetMachines }) };
-  const resources = state.deployment.resources.map((one) =>
-    one.type === resourceType.stack ? { ...one, outputs } : one,
+  const resources = state.deployment.resources.map((resource) =>
+    resource.type === resourceType.stack ? { ...resource, outputs } : resource,
   );
   return withNewLine(withResources(state, resources));
 }

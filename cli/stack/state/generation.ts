@@ -20,8 +20,8 @@ export const creationOf = ({ deployment }: ExportedState): number =>
 
 export function withGeneration(state: ExportedState, generation: number): ExportedState {
   const modified = new Date(generation).toISOString();
-  const resources = state.deployment.resources.map((one) =>
-    isRoot(one) ? { ...one, modified } : one,
+  const resources = state.deployment.resources.map((resource) =>
+    isRoot(resource) ? { ...resource, modified } : resource,
   );
   return { ...state, deployment: { ...state.deployment, resources } };
 }

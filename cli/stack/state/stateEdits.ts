@@ -26,8 +26,8 @@ export function withResource(
   urn: string,
   entry: Partial<StateResource> = {},
 ): ExportedState {
-  const planned = steps.find((one) => one.urn === urn)?.newState;
-  if (planned === undefined || state.deployment.resources.some((one) => one.urn === urn))
+  const planned = steps.find((step) => step.urn === urn)?.newState;
+  if (planned === undefined || state.deployment.resources.some((resource) => resource.urn === urn))
     return state;
   const { type, parent, provider, custom = false } = planned;
   const { deployment } = parent === undefined ? state : withResource(state, steps, parent);
@@ -40,7 +40,10 @@ export function withChanges(
   state: ExportedState,
   changes: ReadonlyMap<string, Partial<StateResource>>,
 ): ExportedState {
-  const resources = state.deployment.resources.map((one) => ({ ...one, ...changes.get(one.urn) }));
+  const resources = state.deployment.resources.map((resource) => ({
+    ...resource,
+    ...changes.get(resource.urn),
+  }));
   return withResources(state, resources);
 }
 

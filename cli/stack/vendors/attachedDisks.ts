@@ -36,15 +36,18 @@ export interface Holder {
 export type VendorContext = Pick<StackContext, "hetzner" | "proxmox" | "administrator">;
 
 function nodeOf({ resources, nodes }: Administrator, type: string, id?: number): Holder["node"] {
-  const machine = resources.find((one) => one.type === type && one.id === `${id}`);
+  const machine = resources.find((resource) => resource.type === type && resource.id === `${id}`);
   const node = resources.find(
-    (one) => one.type === resourceType.talosNode && one.urn === machine?.parent,
+    (resource) => resource.type === resourceType.talosNode && resource.urn === machine?.parent,
   );
   if (machine === undefined || node === undefined) return undefined;
   const name = resourceNameOf(machine);
   // The owner's code can add a node.
   return (
-    nodes.find((one) => one.name === name) ?? { name, address: textAt(outputsOf(node), "address") }
+    nodes.find((deployed) => deployed.name === name) ?? {
+      name,
+      address: textAt(outputsOf(node), "address"),
+    }
   );
 }
 

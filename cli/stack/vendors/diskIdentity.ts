@@ -80,7 +80,7 @@ export const twinOf = (
   volume: PersistentVolume,
   volumes: readonly PersistentVolume[],
 ): PersistentVolume | undefined =>
-  volumes.find((other) => other !== volume && hasSameDisk(volume, other));
+  volumes.find((candidate) => candidate !== volume && hasSameDisk(volume, candidate));
 
 /** Whether Kubernetes has named a PersistentVolume. A name that a person chose may be that of a foreign disk. */
 export const isGeneratedName = (volume: string): boolean =>

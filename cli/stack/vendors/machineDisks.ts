@@ -60,7 +60,7 @@ export function volumesDoubt(node: MachineNode, hardware: Hardware): DiskDoubt |
 }
 
 export const fileSystemOf = ({ disks }: Hardware, uuid: string): Content | undefined =>
-  disks.flatMap(({ contents }) => contents).find((one) => one.uuid === uuid);
+  disks.flatMap(({ contents }) => contents).find((content) => content.uuid === uuid);
 
 /** Where the last deployment has put a share, by the DaemonSet that links it; undefined if the state has none. */
 export const deployedPlace = (

@@ -53,7 +53,7 @@ export async function planTotalLoss(
 /** The holder of an owner's only bucket has no name. */
 const holds = (holder: Holder, owner: string, part: LostPart): boolean =>
   [part, ...(part.kind === "bucket" ? [{ kind: part.kind }] : [])].some(
-    (one) => partStep(owner, one) === partStep(holder.owner, holder),
+    (variant) => partStep(owner, variant) === partStep(holder.owner, holder),
   );
 
 /** What a restore needs, and the test of some holders does not prove. @param names none means all owners */
@@ -66,15 +66,17 @@ export const untestedParts = (
     if (names.length > 0 && !names.includes(owner)) return [];
     const ofParts = parts.flatMap((part) => {
       const title = `${partTitle(part)} of ${owner}`;
-      if (part.kind !== "objects" && !holders.some((one) => holds(one, owner, part)))
+      if (part.kind !== "objects" && !holders.some((holder) => holds(holder, owner, part)))
         return `${title}: is not found in the cluster`;
       return [part, ...(part.offers ?? [])].some(({ backup }) => backup?.isIncomplete)
         ? `${title}: its newest backup lacks files. Fix: hybrid backup ${owner}`
         : [];
     });
     const ofShares = exportsOf
-      .filter((other) => !holders.some((one) => one.owner === other))
-      .map((other) => `shared directories of ${owner}: need 'hybrid backup --test ${other}'`);
+      .filter((namespace) => !holders.some((holder) => holder.owner === namespace))
+      .map(
+        (namespace) => `shared directories of ${owner}: need 'hybrid backup --test ${namespace}'`,
+      );
     return [...ofParts, ...ofShares].map((line) => ({ owner, line }));
   });
 
@@ -102,7 +104,7 @@ function backupsOf(
   const copies = users.flatMap(({ parts }) =>
     parts.filter(({ kind }) => kind === "database").flatMap(({ backup }) => backup ?? []),
   );
-  const broken = [store.end, store.backup, ...copies].find((one) => one?.gap);
+  const broken = [store.end, store.backup, ...copies].find((backup) => backup?.gap);
   if (broken?.gap) {
     // A database follows the time of its files, so they need a backup after the gap too.
     const due = users
@@ -135,14 +137,14 @@ export const asPlanned = (plan: TestPlan, holder: Holder, owners: readonly strin
   test: async (backup, log) => {
     if (!holder.isContinuous) return holder.test?.(backup, log, owners);
     const all = backupsOf(plan, holder, owners);
-    for (const one of all) {
+    for (const planned of all) {
       // A database can be newer than the files of another application.
       const copied = plan.waiting
         .filter(({ parts }) =>
-          parts.some(({ kind, time }) => kind === "database" && time === one.time),
+          parts.some(({ kind, time }) => kind === "database" && time === planned.time),
         )
         .map(({ name }) => name);
-      await holder.test?.(one, log, one === all.at(-1) ? owners : copied);
+      await holder.test?.(planned, log, planned === all.at(-1) ? owners : copied);
     }
     return undefined;
   },

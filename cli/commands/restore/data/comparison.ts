@@ -121,8 +121,10 @@ export async function compareClaims(
   await record.finish(steps.differing, differing);
   await enforce(context, record);
   for (const { name, claims } of differences)
-    await deletePods(context, name, (pod) => claimNamesOf(pod).some((one) => claims.includes(one)));
-  for (const id of before.filter((one) => !differing.includes(one)))
+    await deletePods(context, name, (pod) =>
+      claimNamesOf(pod).some((mounted) => claims.includes(mounted)),
+    );
+  for (const id of before.filter((former) => !differing.includes(former)))
     await wakeControllers(context, id.replace(/\/.*/, ""));
   return { differences, notes };
 }

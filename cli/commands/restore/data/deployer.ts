@@ -53,7 +53,7 @@ export function engineDeployer(
     objects: changedObjects(plan),
     apps: plan.resources
       .filter(({ type }) => type === resourceType.app)
-      .map((one) => textAt(inputsOf(one), "app")),
+      .map((app) => textAt(inputsOf(app), "app")),
     deploy: async (title, deferred) => {
       const excluded = [...new Set([...blocked, ...deferred.map(({ urn }) => urn)])];
       const scope =

@@ -82,7 +82,7 @@ export class NamespaceRestore {
     const { context, record, waiting } = this;
     const notes = await this.createObjects();
     const failures: string[] = [];
-    for (const part of waiting.parts.filter((one) => !record.hasPart(waiting.name, one))) {
+    for (const part of waiting.parts.filter((planned) => !record.hasPart(waiting.name, planned))) {
       try {
         const written: string[] = [];
         const ids = await claimIds(context, waiting.name, part);
@@ -109,11 +109,9 @@ export class NamespaceRestore {
 
   /** @returns what the owner must know */
   async #restore(part: LostPart, { holder, volumes }: Source): Promise<readonly string[]> {
-    const [{ log }, { survives, isShared }, title] = [
-      this,
-      part,
-      part.moved ? partTitle(part) : titleOf(holder),
-    ];
+    const { log } = this;
+    const { survives, isShared } = part;
+    const title = part.moved ? partTitle(part) : titleOf(holder);
     const backup = part.backup ?? (await this.#backupOf(part, holder));
     if (backup === undefined) return [`${title}: had no backup`];
     this.#anchor ??= backup;
@@ -156,7 +154,7 @@ export class NamespaceRestore {
     const advice = `All backups share the data of an unchanged file. For an earlier version, ${another}`;
     if (lists.length > 0) this.#losses.set(part, [...lists, advice]);
     if (holder.isContinuous) return [];
-    const later = part.offers?.find((one) => one.backup.isIncomplete)?.backup;
+    const later = part.offers?.find((offer) => offer.backup.isIncomplete)?.backup;
     const addition =
       later && !part.moved
         ? `. The incomplete backup ${backupText(later)}, can have later files. To add them: hybrid app restore ${holder.owner} --at ${shortId(later.id)} --only ${holder.name ?? holder.kind}`
@@ -196,7 +194,7 @@ export class NamespaceRestore {
     const share = missingDisk === undefined ? undefined : shareOfPart(context.settings, part);
     // The former disk may have returned, and is not written.
     if (share && share.filesystem === missingDisk) {
-      const node = context.settings.nodes.find((one) => one.name === share.node);
+      const node = context.settings.nodes.find((candidate) => candidate.name === share.node);
       throw new FixableError(
         `${partTitle(part)}: has no new disk yet`,
         `connect one, and run 'hybrid node add ${node?.site === "home" ? node.address : "<address>"}'. If the former disk is back, skip ${owner}`,

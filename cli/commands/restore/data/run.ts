@@ -108,12 +108,12 @@ class DataRestore {
       stores
         .filter((name) => !record.has(storeStep(name)))
         .flatMap((name) => beside.get(name) ?? []);
-    await this.#namespaces((one) => one.parts.length + awaitedBy(one).length === 0);
+    await this.#namespaces((waiting) => waiting.parts.length + awaitedBy(waiting).length === 0);
     for (const namespace of featureNamespaces(deployer.objects, this.#held)) {
       await deploy();
       await this.#namespaces(({ name }) => name === namespace);
     }
-    const late = record.waiting.filter((one) => awaitedBy(one).length > 0);
+    const late = record.waiting.filter((waiting) => awaitedBy(waiting).length > 0);
     if (record.waiting.length > late.length) await deploy();
     // `hybrid app restore` finds only the claims that have opted in.
     await keepOptIns(this.context, record.recovery);
@@ -122,16 +122,16 @@ class DataRestore {
     const start = (): Promise<unknown> =>
       this.#starts(async () => hasWork() && this.#start()).catch(() => undefined);
     void start();
-    const restore = (isDue: (one: Waiting) => boolean): Promise<void> =>
+    const restore = (isDue: (waiting: Waiting) => boolean): Promise<void> =>
       this.#namespaces(isDue, () => void start());
     const afterStore = async (waiting: Waiting): Promise<void> => {
       await Promise.all(awaitedBy(waiting));
       // Its claims and Jobs follow its store.
       if (waiting.parts.length + record.recovery.volumes.length > 0) await this.#starts(deploy);
       await keepOptIns(this.context, record.recovery);
-      await restore((one) => one === waiting);
+      await restore((candidate) => candidate === waiting);
     };
-    const all = [restore((one) => !late.includes(one)), ...late.map(afterStore)];
+    const all = [restore((waiting) => !late.includes(waiting)), ...late.map(afterStore)];
     await Promise.allSettled([...all, ...beside.values()]);
     await Promise.all(all).finally(start);
   }
@@ -158,7 +158,10 @@ class DataRestore {
   async #compare(): Promise<void> {
     await this.#policies(async () => {
       this.#comparison = await compareClaims(this.context, this.record, this.options.skipped);
-      for (const [name, own] of groupBy(this.#comparison.differences, (one) => one.name))
+      for (const [name, own] of groupBy(
+        this.#comparison.differences,
+        (difference) => difference.name,
+      ))
         this.#failures.set(name, own.map(({ cause }) => cause).join("\n"));
     });
   }
@@ -169,7 +172,8 @@ class DataRestore {
     const [{ context, record }, held] = [this, this.#held];
     const back = record.recovery.waiting.filter(({ name }) => !held.includes(name));
     // A killed run may not have woken the controllers of these namespaces.
-    for (const { name } of back.filter((one) => !this.#woken.has(one.name))) await this.#wake(name);
+    for (const { name } of back.filter((waiting) => !this.#woken.has(waiting.name)))
+      await this.#wake(name);
     await this.#attempt("", () => this.#deploy("starting the applications", "pods", held));
     for (const waiting of back.filter(({ name }) => !this.#isStopped(name)))
       await this.#attempt(waiting.name, () => this.#publishTenant(waiting));
@@ -287,9 +291,9 @@ class DataRestore {
       await endBucketJobs(own, waiting);
       return result;
     });
-    const awaited = (waiting.exportsOf ?? []).filter((one) => this.#held.includes(one));
+    const awaited = (waiting.exportsOf ?? []).filter((owner) => this.#held.includes(owner));
     if (!isSkipped && awaited.length > 0) {
-      const failed = awaited.find((one) => this.#isStopped(one));
+      const failed = awaited.find((owner) => this.#isStopped(owner));
       if (failed === undefined) return void this.#parked.add(waiting);
       throw new FixableError(
         `${name}: needs the shared directories`,
@@ -313,14 +317,14 @@ class DataRestore {
   /** The smallest first. */
   async #namespaces(isDue: (waiting: Waiting) => boolean, afterEach?: () => void): Promise<void> {
     const due = this.record.waiting
-      .filter((one) => isDue(one) && !this.#isStopped(one.name))
-      .toSorted((one, other) => bytesOf(one) - bytesOf(other));
+      .filter((waiting) => isDue(waiting) && !this.#isStopped(waiting.name))
+      .toSorted((a, b) => bytesOf(a) - bytesOf(b));
     if (due.length === 0) return;
     const title = `restoring ${due.length > width ? `${due.length} applications` : due.map(({ name }) => name).join(", ")}`;
     const next = due.values();
-    const restore = async (one: Waiting): Promise<void> => {
-      await this.#attempt(one.name, (log) => this.#namespace(one, log));
-      const users = [...this.#parked].filter(({ exportsOf }) => exportsOf?.includes(one.name));
+    const restore = async (waiting: Waiting): Promise<void> => {
+      await this.#attempt(waiting.name, (log) => this.#namespace(waiting, log));
+      const users = [...this.#parked].filter(({ exportsOf }) => exportsOf?.includes(waiting.name));
       for (const user of users) if (this.#parked.delete(user)) await restore(user);
     };
     const worker = async (): Promise<void> => {

@@ -22,7 +22,9 @@ export function disksAfter<Fates extends Pick<Loss, "lostClaims" | "volumes">>(
   const others = claims
     .filter((claim) => !unfilled.includes(qualifiedName(claim)))
     .map((claim) => {
-      const volume = earlier?.volumes.find((one) => claimOfVolume(one) === qualifiedName(claim));
+      const volume = earlier?.volumes.find(
+        (candidate) => claimOfVolume(candidate) === qualifiedName(claim),
+      );
       return volume ? objectAt(mergeJson(claim, { spec: { volumeName: nameOf(volume) } })) : claim;
     });
   const fates = fatesOf(others);
@@ -30,8 +32,8 @@ export function disksAfter<Fates extends Pick<Loss, "lostClaims" | "volumes">>(
 }
 
 /** Of two with the same key, the later one counts. */
-const unique = <One>(all: readonly One[], keyOf: (one: One) => string): readonly One[] => [
-  ...new Map(all.map((one) => [keyOf(one), one])).values(),
+const unique = <Item>(all: readonly Item[], keyOf: (item: Item) => string): readonly Item[] => [
+  ...new Map(all.map((item) => [keyOf(item), item])).values(),
 ];
 
 /** The volumes of both losses, whichever backup the owner chooses. */
@@ -39,11 +41,12 @@ function withClaimsOf(all: readonly LostPart[], part: LostPart): LostPart {
   const claimsIn = (id?: string): readonly string[] => [
     ...new Set(
       all.flatMap(
-        (one) => (one.offers?.find(({ backup }) => backup.id === id) ?? one).claims ?? [],
+        (planned) =>
+          (planned.offers?.find(({ backup }) => backup.id === id) ?? planned).claims ?? [],
       ),
     ),
   ];
-  const offers = part.offers?.map((one) => ({ ...one, claims: claimsIn(one.backup.id) }));
+  const offers = part.offers?.map((offer) => ({ ...offer, claims: claimsIn(offer.backup.id) }));
   return { ...part, claims: claimsIn(), ...(offers && { offers }) };
 }
 
@@ -55,11 +58,11 @@ export function withUnfinished(
   const all = [...waiting, ...next.waiting];
   const wasUndecided = (earlier.undecidedDisks ?? []).map(({ claim }) => namespaceOf(claim));
   const pendingStores = [...stores, ...next.stores].map(({ name }) => name);
-  const joined = unique(all, ({ name }) => name).map((one) => {
-    const both = all.filter(({ name }) => name === one.name);
-    const listed = both.flatMap((each) => each.parts);
+  const joined = unique(all, ({ name }) => name).map((namespace) => {
+    const both = all.filter(({ name }) => name === namespace.name);
+    const listed = both.flatMap((entry) => entry.parts);
     // The database gets its time after the choice.
-    const isOpen = one.parts.some(({ isUndecided }) => isUndecided);
+    const isOpen = namespace.parts.some(({ isUndecided }) => isUndecided);
     const parts = unique(listed, partTitle)
       .filter(({ kind }) => kind !== "database" || !isOpen)
       .map((part) => (part.claims ? withClaimsOf(listed, part) : part));
@@ -67,18 +70,18 @@ export function withUnfinished(
     const rank = ({ kind }: LostPart): number => Number(kind === "database");
     return {
       ...both[0],
-      ...one,
+      ...namespace,
       parts: parts.toSorted((a, b) => rank(a) - rank(b)),
       // Its files get their time only now, so a database that is back counts as one that has survived.
       stores: both
-        .flatMap((each) => each.stores)
-        .filter((name) => !wasUndecided.includes(one.name) || pendingStores.includes(name)),
+        .flatMap((entry) => entry.stores)
+        .filter((name) => !wasUndecided.includes(namespace.name) || pendingStores.includes(name)),
     };
   });
-  const withWaiting = <One extends Manifest>(
-    former: readonly One[],
-    own: readonly One[],
-  ): readonly One[] =>
+  const withWaiting = <Item extends Manifest>(
+    former: readonly Item[],
+    own: readonly Item[],
+  ): readonly Item[] =>
     unique(
       [
         ...former.filter(({ object }) =>
@@ -105,7 +108,9 @@ export function withUnfinished(
     waiting: joined,
     // A disk that the first restore has created is no survivor.
     withSurvivors: (next.withSurvivors ?? []).filter(
-      (name) => waiting.every((one) => one.name !== name) || earlier.withSurvivors?.includes(name),
+      (name) =>
+        waiting.every((namespace) => namespace.name !== name) ||
+        earlier.withSurvivors?.includes(name),
     ),
     namespaces: withWaiting(earlier.namespaces, next.namespaces),
     // A cluster that survives replaces the volumes of these claims, and that of the export must stay.

@@ -44,7 +44,7 @@ export const featureNamespaces = (
 ): readonly string[] => [
   ...new Set(
     objects
-      .filter((one) => isOfFeature(one) && isDeferred(one, "storage", held))
+      .filter((object) => isOfFeature(object) && isDeferred(object, "storage", held))
       .map(({ namespace }) => namespace),
   ),
 ];

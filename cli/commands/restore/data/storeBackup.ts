@@ -27,7 +27,7 @@ export async function currentBackup(
   { name, title, backup: planned, until }: LostStore,
   { progress, skipped = [], confirm }: MomentOptions & { readonly progress: Progress },
 ): Promise<CurrentBackup> {
-  const store = storesOf(context.settings).find((one) => one.name === name);
+  const store = storesOf(context.settings).find((candidate) => candidate.name === name);
   if (skipped.includes(name)) return { store, notes: [store?.afterSkip ?? []].flat() };
   if (store === undefined || planned === undefined) return { store, notes: [] };
   const all = await store.list(context, { until, baseUntil: record.recovery.at });
