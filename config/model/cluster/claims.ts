@@ -2,7 +2,8 @@ import { appsIn } from "../apps/resolved";
 import { visitStorage } from "../cost/storageClaims";
 import type { Settings } from "../../sections/settings";
 import { volumeName } from "../apps/names";
-import { homeClassOfVolume } from "../storage/volumeClasses";
+import { ownValue } from "../../base/json";
+import { datastoresByClass, homeClassOfVolume } from "../storage/volumeClasses";
 
 export interface PlannedClaim {
   /** The application or the section. */
@@ -20,10 +21,7 @@ export function datastoreOfClass(
   { sites }: Pick<Settings, "sites">,
   storageClass: string,
 ): string | undefined {
-  const { volumeDatastore, moreVolumeDatastores } = sites.home.proxmox;
-  return storageClass === "proxmox"
-    ? volumeDatastore
-    : moreVolumeDatastores[storageClass.replace(/^proxmox-/, "")];
+  return ownValue(datastoresByClass(sites.home.proxmox), storageClass);
 }
 
 const unknowns = {
