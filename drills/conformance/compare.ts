@@ -163,8 +163,10 @@ export async function compare(
     const news = await check(inputs, stored.inputs);
     const official = await plugin.diff(type, stored, news);
     const changes = officialChanges(facts, stored, news);
-    const answer = (isChanged: boolean, isReplaced: boolean): string =>
-      isReplaced ? "replace" : isChanged ? "update" : "none";
+    const answer = (isChanged: boolean, isReplaced: boolean): string => {
+      if (isReplaced) return "replace";
+      return isChanged ? "update" : "none";
+    };
     const changed = official.getDiffsList().length + official.getDetaileddiffMap().getLength();
     const got = answer(changed > 0, official.getReplacesList().length > 0);
     const expected = answer(

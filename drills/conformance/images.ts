@@ -89,7 +89,9 @@ export async function checkImages(
   const count = (verdict: Finding["verdict"]): number =>
     findings.flatMap((one) => (one.verdict === verdict ? one.images : [])).length;
   const [missing, unchecked] = [count("MISSING"), count("NOT CHECKED")];
-  const code = missing > 0 ? 1 : unchecked > 0 ? 2 : 0;
+  let code: 0 | 1 | 2 = 0;
+  if (missing > 0) code = 1;
+  else if (unchecked > 0) code = 2;
   const fix = [
     "",
     ". Fix: pin a tag that exists (docs/development/versions.md)",

@@ -40,13 +40,17 @@ function historyOf(seed: number, lastRelease: number): readonly Taken[] {
     if (chance(failing ? 15 : 6)) failing = !failing;
     // A rebuilt cluster, or a name that is used again.
     if (chance(4)) paths = paths.map((disk) => disk && newDisk());
-    paths = paths.map((disk) => (chance(3) ? undefined : chance(4) ? newDisk() : disk));
+    paths = paths.map((disk) => {
+      if (chance(3)) return undefined;
+      return chance(4) ? newDisk() : disk;
+    });
     for (const [host, path, disks] of [
       ["app", "/volumes", paths.slice(0, 3)],
       ["claim", "/volumes/claim", paths.slice(3)],
     ] as const) {
       if (chance(15)) continue;
-      const outcome = failing ? (chance(50) ? "partial" : "failed copy") : "complete";
+      const failure = () => (chance(50) ? "partial" : "failed copy");
+      const outcome = failing ? failure() : "complete";
       const id = String(count++);
       const hostname = chance(6) ? `before-restore-${host}` : host;
       const stored = (now += 60);

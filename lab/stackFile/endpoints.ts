@@ -64,7 +64,8 @@ export const withHosts = (sections: unknown, replace: ReplaceHost): unknown =>
       // In an application or a chart, a name without a dot is a Service.
       const isService = !/[.:]/.test(host) && /^(apps|helmValues)\b/.test(String(path[0]));
       const other = isService ? host : replace(host, "url", path);
-      return other === host ? written : other.includes(":") ? `[${other}]` : other;
+      if (other === host) return written;
+      return other.includes(":") ? `[${other}]` : other;
     };
     const [, host = "", port = ""] = hostAndPort.exec(text) ?? [];
     if (host.startsWith("[") || isIPv4(host)) return inUrl(host) + port;

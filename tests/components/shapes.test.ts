@@ -84,10 +84,9 @@ function selectedSites(value: Json | undefined): readonly Json[] {
   if (isList(value)) return value.flatMap(selectedSites);
   if (!isObject(value)) return [];
   const own = value["key"] === siteLabelKey ? value["values"] : value[siteLabelKey];
-  return [
-    ...(isList(own) ? own : own === undefined ? [] : [own]),
-    ...Object.values(value).flatMap(selectedSites),
-  ];
+  const below = Object.values(value).flatMap(selectedSites);
+  if (own === undefined) return below;
+  return isList(own) ? [...own, ...below] : [own, ...below];
 }
 
 function settingsOf(sections: Sections) {

@@ -81,10 +81,10 @@ const isHiddenSecret = (value: Value): boolean =>
 /** Stack outputs as `pulumi stack output --json` prints them. */
 const printed = (outputs: Properties): Properties =>
   Object.fromEntries(
-    Object.entries(outputs).map(([name, value]) => [
-      name,
-      isHiddenSecret(value) ? hiddenSecret : isProperties(value) ? printed(value) : value,
-    ]),
+    Object.entries(outputs).map(([name, value]) => {
+      if (isHiddenSecret(value)) return [name, hiddenSecret];
+      return [name, isProperties(value) ? printed(value) : value];
+    }),
   );
 
 function eventsOf(log: string): readonly EngineEvent[] {

@@ -36,13 +36,10 @@ runInside(
     let code = 1;
     await withEstate(context, async (estate) => {
       const line = new Line(`${stage.lab.networks.homePrefix}.251`, estate.bucket.endpoint);
-      const drills = hasShares
-        ? twoMachineDrills
-        : has("--machine")
-          ? machineDrills
-          : has("--update")
-            ? updateDrills
-            : drillsOn;
+      let drills = drillsOn;
+      if (hasShares) drills = twoMachineDrills;
+      else if (has("--machine")) drills = machineDrills;
+      else if (has("--update")) drills = updateDrills;
       code = await runDrills(stage, drills({ ...estate, node, line }));
       keepLogs("/run");
     });

@@ -144,7 +144,8 @@ export async function compareImages(
     .map((where) => {
       // The charts of NVIDIA name the image `image`, and its tag `version`. Gatekeeper's tag is `release`.
       const { image, tag, release: named } = objectAt(at(defaults, where));
-      const other = typeof image === "string" ? "version" : named === undefined ? "tag" : "release";
+      const besideMap = named === undefined ? "tag" : "release";
+      const other = typeof image === "string" ? "version" : besideMap;
       const key = tag === undefined ? other : "tag";
       return [...where.split("."), key].reduceRight<Json>(
         (below, one) => ({ [one]: below }),

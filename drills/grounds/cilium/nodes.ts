@@ -34,15 +34,14 @@ const labelsIn = (documents: readonly JsonObject[] = []): Readonly<Record<string
 /** At most three nodes of the stack file. Beside two VPS, one worker stands for home. */
 export function plannedNodes({ settings, machineConfigs }: Example): readonly PlannedNode[] {
   const hasVps = settings.nodes.some(({ site }) => site === "vps");
+  const vpsAt = (index: number) => (index === 0 ? nodes.vps0 : nodes.vps1);
   return settings.nodes
     .filter(({ site, role }) => !hasVps || site === "vps" || role === "worker")
     .slice(0, 3)
     .map((node, index) => ({
       ...(node.site === "home"
         ? { name: `home-${index}`, site: node.site, address: node.address }
-        : index === 0
-          ? nodes.vps0
-          : nodes.vps1),
+        : vpsAt(index)),
       nodeName: node.name,
       hasApiServer: node.role === "controlplane",
       labels: {

@@ -64,7 +64,8 @@ export async function runDrills<On extends DaemonStage>(
     const problems = problemsOf(result);
     outcomes.push({ name: drill.name, problems });
     const failed = stage.signal.aborted ? "INTERRUPTED" : "FAILED";
-    const outcome = isSkipped ? "SKIPPED" : problems.length === 0 ? "passed" : failed;
+    const outcomeOfRun = problems.length === 0 ? "passed" : failed;
+    const outcome = isSkipped ? "SKIPPED" : outcomeOfRun;
     const checks = checkCount === 1 ? "1 check" : `${checkCount} checks`;
     const line = `${drill.name}: ${outcome}, ${checks}, ${seconds.toFixed(0)} s`;
     console.log(["", ...problems, line].join("\n"));

@@ -27,9 +27,10 @@ entry((signal) => {
       const before = time.sample();
       const code = await withDeclaredTools(drill, () => runDrills(stage, [drill]));
       signal.throwIfAborted();
+      const failure = code === cannotRun ? "not run" : "failed";
       const result: Result = {
         drill: drill.name,
-        outcome: code === 0 ? "passed" : code === cannotRun ? "not run" : "failed",
+        outcome: code === 0 ? "passed" : failure,
         checks: readFileSync(checks, "utf8").split("\n").length - 1,
         processorSeconds: Math.round(time.sample() - before),
       };

@@ -87,5 +87,6 @@ entry(async (interruption) => {
   if (values.totals) writeFileSync(values.totals, JSON.stringify({ passed, failed, skipped }));
   if (seen.size < due.length) console.log(`stopped, ${due.length - seen.size} still due`);
   console.log(`${passed} passed, ${failed} failed, ${skipped} not run`);
-  return failed > 0 ? 1 : skipped > 0 ? cannotRun : 0;
+  if (failed > 0) return 1;
+  return skipped > 0 ? cannotRun : 0;
 });

@@ -122,7 +122,8 @@ export async function observe({
   );
   // An agent announces an address only while it renews a Lease.
   const announcing = listening.some((node) => readyOn(now, "cilium").includes(node));
-  const servedOn = entry.address === undefined ? listening : announcing ? [entry.address] : [];
+  const announced = announcing && entry.address !== undefined ? [entry.address] : [];
+  const servedOn = entry.address === undefined ? listening : announced;
 
   const hasHomeProxy = before.workloads.some(({ name }) => name === "home-proxy");
   const inLan = cluster.named(
@@ -146,8 +147,9 @@ export async function observe({
     const isAtSite = (node: string): boolean => cluster.machine(node).site === site;
     if (!readyOn(before, probeName).some(isAtSite)) return [];
     const running = runningOn(probeName).filter(({ name }) => isAtSite(name));
+    if (running.length === 0) return [`${label} pods down`];
     const isManaged = running.some(({ name }) => isSeen(name));
-    return [`${label} pods ${running.length === 0 ? "down" : isManaged ? "managed" : "unmanaged"}`];
+    return [`${label} pods ${isManaged ? "managed" : "unmanaged"}`];
   };
 
   return [

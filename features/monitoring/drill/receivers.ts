@@ -72,7 +72,8 @@ export class Receivers {
     reader.on("line", (line) => {
       if (lines === undefined) {
         if (line === "DATA") lines = [];
-        socket.write(lines ? "354 go on\r\n" : line === "QUIT" ? "221 bye\r\n" : "250 ok\r\n");
+        if (lines) socket.write("354 go on\r\n");
+        else socket.write(line === "QUIT" ? "221 bye\r\n" : "250 ok\r\n");
       } else if (line === ".") {
         this.received.push({ path: "mail", body: lines.join("\n").replaceAll("=\n", "") });
         lines = undefined;

@@ -63,6 +63,11 @@ const parsed = (text: string): Value => {
   }
 };
 
+function changeOf(has: (flag: string) => boolean): PropertyBehavior["change"] {
+  if (has("replaces")) return "replace";
+  return has("ignored") ? "none" : "update";
+}
+
 /**
  * The properties of a resource, grouped by type and traits: `"string required": "name type"`.
  * `path=value` gives a default, `path~value` an implied value. The trait `__meta` sets `reason`.
@@ -91,7 +96,7 @@ export function properties(
           ...(sign === "=" && { default: parsed(text) }),
           ...(sign === "~" && { implied: parsed(text) }),
           ...(block !== undefined && { default: block }),
-          change: has("replaces") ? "replace" : has("ignored") ? "none" : "update",
+          change: changeOf(has),
         },
       ];
     });

@@ -130,11 +130,12 @@ export class VendorStub {
     this.requests.push(`${method} ${url.pathname}`);
     const world = this.world();
     const { authorization = "" } = headers;
-    const reply = url.pathname.startsWith("/v1/")
-      ? hetzner(world, method, url, authorization)
-      : url.pathname.startsWith("/api2/")
-        ? proxmox(world, url, authorization)
-        : bucket(world, method, url, authorization);
+    const route = () => {
+      if (url.pathname.startsWith("/v1/")) return hetzner(world, method, url, authorization);
+      if (url.pathname.startsWith("/api2/")) return proxmox(world, url, authorization);
+      return bucket(world, method, url, authorization);
+    };
+    const reply = route();
     response.sendDate = false;
     response.writeHead(reply.status, reply.phrase ?? "", {
       "content-type": reply.type ?? "application/json",

@@ -25,12 +25,13 @@ interface Candidate {
   readonly expression: ts.Node;
 }
 
+function itemsOf(node: ts.Node): readonly ts.Expression[] {
+  if (ts.isArrayLiteralExpression(node)) return node.elements;
+  return ts.isCallExpression(node) ? node.arguments : [];
+}
+
 function candidatesAt(node: ts.Node): readonly Candidate[] {
-  const list = ts.isArrayLiteralExpression(node)
-    ? node.elements
-    : ts.isCallExpression(node)
-      ? node.arguments
-      : [];
+  const list = itemsOf(node);
   const words = list.map((word) => (ts.isStringLiteral(word) ? word.text : ""));
   const inList = list.flatMap((expression, index) => {
     const shell = words.slice(Math.max(0, index - 2), index);

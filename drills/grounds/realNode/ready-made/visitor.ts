@@ -25,6 +25,11 @@ export const bearer = (token = ""): Record<string, string> => ({
   authorization: `Bearer ${token}`,
 });
 
+function encoded(body: unknown): Buffer | string {
+  if (body instanceof URLSearchParams) return body.toString();
+  return Buffer.isBuffer(body) ? body : JSON.stringify(body);
+}
+
 /** A client with cookies. Its requests reach the Service of an application with the headers of the Gateway. */
 export class Visitor {
   readonly #cookies = new Map<string, string>();
@@ -78,7 +83,7 @@ export class Visitor {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       request({ ...options, signal: AbortSignal.timeout(120_000) }, resolve)
         .on("error", reject)
-        .end(isForm ? body.toString() : Buffer.isBuffer(body) ? body : JSON.stringify(body));
+        .end(encoded(body));
     });
     for (const cookie of response.headers["set-cookie"] ?? []) {
       const [, name = "", value = ""] = /^([^=]+)=([^;]*)/.exec(cookie) ?? [];

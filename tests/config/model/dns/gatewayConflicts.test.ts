@@ -10,7 +10,8 @@ function verdict(lines: readonly string[], overrides: object = {}): string {
   });
   const dns = { zones: [{ name: "example.org", records }] };
   const { problems, warnings } = validate(settingsInput({ dns, ...overrides }));
-  return problems.length > 0 ? "rejects" : warnings.length > 0 ? "warns of" : "accepts";
+  if (problems.length > 0) return "rejects";
+  return warnings.length > 0 ? "warns of" : "accepts";
 }
 
 const wildcard = { gateway: { hostnames: ["*.example.org"] } };
