@@ -1,11 +1,5 @@
-import {
-  type Json,
-  type JsonObject,
-  objectAt,
-  objectsAt,
-  textAt,
-  valueAt,
-} from "../../config/base/json";
+import type { CronJob, Job } from "../../config/base/kubernetes/kinds/builtIn";
+import type { PostgresCluster } from "../../config/base/kubernetes/kinds/cloudNativePg";
 import { ownerLabel } from "../../config/model/backups/buckets";
 import { reportsConfigMap, reportsOf } from "../../config/model/backups/reports";
 import { backupNamespace, maintenanceName } from "../../config/model/backups/server";
@@ -63,7 +57,7 @@ export interface BackupVerdict extends Omit<BackupStatus, "ageSeconds"> {
   /** `<namespace>/<name>` of its CronJob or its PostgreSQL cluster, or `claimKey`. */
   readonly key: string;
   /** Absent for PostgreSQL, and for a claim. */
-  readonly cronJob?: JsonObject;
+  readonly cronJob?: CronJob;
   /** Why the backup of a claim has failed. A tenant can influence this text. */
   readonly error?: string;
   /** A backup now would fail, or save incomplete data. */
@@ -116,12 +110,12 @@ function stateOf(hasFailed: boolean, isOld: boolean): BackupVerdict["state"] {
 /** What a CronJob backs up. */
 function subjectOf(
   cluster: BackupObjects,
-  cronJob: Json,
+  cronJob: CronJob,
 ): Pick<BackupVerdict, "owner" | "kind"> | undefined {
   const namespace = namespaceOf(cronJob);
   const part = platformOwners.get(qualifiedName(cronJob));
   if (part !== undefined) return { owner: part, kind: "snapshot" };
-  if (isVolumeBackup(objectAt(cronJob))) return { owner: namespace, kind: "volumes" };
+  if (isVolumeBackup(cronJob)) return { owner: namespace, kind: "volumes" };
   const sharedKind = sharedJobs.get(qualifiedName(cronJob));
   if (sharedKind !== undefined) return { owner: namespace, kind: sharedKind };
   const owner = labelOf(cronJob, ownerLabel);
@@ -129,17 +123,14 @@ function subjectOf(
   return { owner, kind: labelOf(cronJob, "hybrid.cluster/backup-kind") };
 }
 
-const lastEnd = (jobs: readonly JsonObject[], cronJob: Json, type: string): string =>
+const lastEnd = (jobs: readonly Job[], cronJob: CronJob, type: string): string =>
   lastEndOf(
     jobs.filter((job) => hasCondition(job, type)),
     nameOf(cronJob),
   )?.time ?? "";
 
 /** A failed run can also have written a backup, so only the end of its Job counts. */
-export function judgeCronJob(
-  cluster: BackupObjects,
-  cronJob: JsonObject,
-): readonly BackupVerdict[] {
+export function judgeCronJob(cluster: BackupObjects, cronJob: CronJob): readonly BackupVerdict[] {
   const subject = subjectOf(cluster, cronJob);
   if (subject === undefined) return [];
   const namespace = namespaceOf(cronJob);
@@ -151,14 +142,14 @@ export function judgeCronJob(
   // The Job that has found damage stays failed after the repair.
   const isIntact = lastRun?.isComplete === true && lastRun.faults.length === 0;
   const successes = [
-    textAt(cronJob, "status", "lastSuccessfulTime"),
+    cronJob.status?.lastSuccessfulTime ?? "",
     lastEnd(jobs, cronJob, "Complete"),
     isIntact ? lastRun.time : "",
   ];
   const time = successes.toSorted().at(-1) ?? "";
   const state = stateOf(
     lastEnd(jobs, cronJob, "Failed") > time,
-    isOverdue(cluster, textAt(cronJob, "spec", "schedule"), time || createdAt(cronJob)),
+    isOverdue(cluster, cronJob.spec?.schedule ?? "", time || createdAt(cronJob)),
   );
   const key = qualifiedName(cronJob);
   return [{ ...subject, key, cronJob, state, ...(time && { time }), ...(lastRun && { lastRun }) }];
@@ -200,15 +191,15 @@ function isExplainedByClaims(
 /** WAL without a base backup restores nothing. The condition is also false while a base backup runs. */
 function judgeBaseBackup(
   cluster: BackupObjects,
-  object: JsonObject,
+  object: PostgresCluster,
   cron: string | undefined,
 ): Pick<BackupVerdict, "state" | "time" | "unfinishedSince"> {
   const condition = conditionOf(object, "LastBackupSucceeded");
   const clusterAge = cluster.secondsSince(createdAt(object));
   if (condition === undefined) return { state: stateOf(false, clusterAge > daySeconds) };
-  if (textAt(condition, "reason") === "LastBackupFailed") return { state: "failed" };
-  const time = textAt(condition, "lastTransitionTime");
-  if (textAt(condition, "status") === "True") {
+  if (condition.reason === "LastBackupFailed") return { state: "failed" };
+  const time = condition.lastTransitionTime ?? "";
+  if (condition.status === "True") {
     const isOld = cron !== undefined && isOverdue(cluster, cron, time);
     return { state: isOld ? "overdue" : "continuous", time };
   }
@@ -224,8 +215,8 @@ function judgeDatabases(cluster: BackupObjects, settings: Settings): readonly Ba
   const jobs = backupJobs(settings).filter(({ schedule }) => schedule?.kind === "ScheduledBackup");
   return databasesOf(settings).flatMap(({ app: owner, cluster: database }) => {
     const object = findNamed(objects, database);
-    const plugins = objectsAt(object, "spec", "plugins");
-    if (object === undefined || !plugins.some(({ isWALArchiver }) => isWALArchiver)) return [];
+    const archivesWal = object?.spec?.plugins?.some(({ isWALArchiver }) => isWALArchiver);
+    if (object === undefined || !archivesWal) return [];
     const cron = jobs.find(({ schedule }) => schedule?.name === database)?.settings.cron;
     const base = judgeBaseBackup(cluster, object, cron);
     const isArchiveFailing = hasCondition(object, "ContinuousArchiving", "False");
@@ -244,7 +235,7 @@ function withProgress(verdict: BackupVerdict, running: readonly RunningBackup[])
 
 /** Vault and Galera cannot be saved without a pod that serves. A restore or a copy of volumes suspends their CronJob. */
 function needsRepair(cluster: Snapshot, { owner, kind, cronJob = {} }: BackupVerdict): boolean {
-  if (kind === "volumes") return valueAt(cronJob, "spec", "suspend") === true;
+  if (kind === "volumes") return cronJob.spec?.suspend === true;
   if (kind !== "snapshot" || !["vault", "dns"].includes(owner)) return false;
   return workloadsIn(cluster, namespaceOf(cronJob))
     .filter((workload) => workload.kind === "StatefulSet")

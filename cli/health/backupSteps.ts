@@ -1,4 +1,4 @@
-import { type Json, objectsAt, textAt } from "../../config/base/json";
+import type { CronJob } from "../../config/base/kubernetes/kinds/builtIn";
 import { namespace as databaseNamespace } from "../../features/postgres/databases";
 import { nameOf, namespaceOf } from "../stack/cluster/objects";
 import type { BackupVerdict } from "./backupJudge";
@@ -17,10 +17,10 @@ export const archiverLog = (database: string): string =>
 export const retentionLog = `kubectl -n ${databaseNamespace} logs -l 'job-name,!cnpg.io/cluster' --tail=20`;
 
 /** A Job that is created by hand ignores the `concurrencyPolicy`, so it would run beside an active one. */
-export function runAgain(cronJob: Json, time: number): string {
+export function runAgain(cronJob: CronJob, time: number): string {
   const [kubectl, name] = [`kubectl -n ${namespaceOf(cronJob)}`, nameOf(cronJob)];
-  const [active] = objectsAt(cronJob, "status", "active");
+  const [active] = cronJob.status?.active ?? [];
   return active === undefined
     ? `${kubectl} create job --from=cronjob/${name} ${name}-${Math.floor(time)}`
-    : `a run has not ended: ${kubectl} describe job ${textAt(active, "name")}`;
+    : `a run has not ended: ${kubectl} describe job ${active.name ?? ""}`;
 }

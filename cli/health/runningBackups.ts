@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { backupLabel } from "../../components/backup/names";
-import { type Json, type JsonObject, objectsAt, textAt } from "../../config/base/json";
+import type { Job, Pod } from "../../config/base/kubernetes/kinds/builtIn";
 import {
   controllerOf,
+  findNamed,
   hasCondition,
   isActive,
   labelOf,
   nameOf,
   namespaceOf,
-  qualifiedName,
 } from "../stack/cluster/objects";
 import { progressIn, type ResticProgress } from "../stack/cluster/resticProgress";
 import type { ClusterReader } from "./pods/podReport";
@@ -32,28 +32,27 @@ const query = { tailLines: "60", limitBytes: "65536" };
 const logMilliseconds = 5_000;
 
 /** The pods of restores have the same label, and a Job without a CronJob. */
-function subjectOf(pod: Json, jobs: readonly Json[]): Omit<RunningBackup, "progress"> | undefined {
+function subjectOf(pod: Pod, jobs: readonly Job[]): Omit<RunningBackup, "progress"> | undefined {
   const [owner, controller] = [namespaceOf(pod), controllerOf(pod)];
-  if (textAt(controller, "kind") === "PersistentVolumeClaim") {
-    const variables = objectsAt(objectsAt(pod, "spec", "containers")[0], "env");
-    const value = (key: string) =>
-      textAt(
-        variables.find(({ name }) => name === key),
-        "value",
-      );
+  if (controller?.kind === "PersistentVolumeClaim") {
+    const variables = pod.spec?.containers?.[0]?.env ?? [];
+    const value = (key: string): string => variables.find(({ name }) => name === key)?.value ?? "";
     const kind = value("SERIES") === "database" ? "database" : "volumes";
     const claim = { owner, kind, name: value("NAME") };
     return { key: claimKey(claim), claim };
   }
-  const job = jobs.find((one) => qualifiedName(one) === `${owner}/${textAt(controller, "name")}`);
+  const job = findNamed(
+    jobs.filter((candidate) => namespaceOf(candidate) === owner),
+    controller?.name ?? "",
+  );
   const cronJob = job && controllerOf(job);
-  return cronJob ? { key: `${owner}/${textAt(cronJob, "name")}` } : undefined;
+  return cronJob ? { key: `${owner}/${cronJob.name ?? ""}` } : undefined;
 }
 
 /** Sends one request for the log of each running backup. One whose log shows no progress yet does not count. */
 export async function runningBackups(
   api: Pick<ClusterReader, "askText">,
-  { pods, jobs }: Readonly<Record<"pods" | "jobs", readonly JsonObject[]>>,
+  { pods, jobs }: { readonly pods: readonly Pod[]; readonly jobs: readonly Job[] },
 ): Promise<readonly RunningBackup[]> {
   const found = pods
     .filter((pod) => labelOf(pod, label) !== "" && isActive(pod) && hasCondition(pod, "Ready"))

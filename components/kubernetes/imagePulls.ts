@@ -1,10 +1,11 @@
 import { type Json, type JsonObject, objectsAt, textAt } from "../../config/base/json";
+import type { Container, ContainerStatus } from "../../config/base/kubernetes/kinds/builtIn";
 
 /** The status of each container of a pod, in the order of their start. */
-export const containerStatuses = (pod: Json | undefined): readonly JsonObject[] =>
+export const containerStatuses = (pod: Json | undefined): readonly ContainerStatus[] =>
   ["initContainerStatuses", "containerStatuses"].flatMap((key) => objectsAt(pod, "status", key));
 
-export const containersOf = (podSpec: Json | undefined): readonly JsonObject[] =>
+export const containersOf = (podSpec: Json | undefined): readonly Container[] =>
   ["initContainers", "containers"].flatMap((key) => objectsAt(podSpec, key));
 
 /** How many failed downloads with this message of containerd show that an image is wrong. */
@@ -26,7 +27,7 @@ export class ImagePulls {
   public observe(pods: readonly Json[]): readonly string[] {
     return pods.flatMap((pod) =>
       containersOf((pod as JsonObject)["spec"]).flatMap((container) => {
-        const status = containerStatuses(pod).find(({ name }) => name === container["name"]);
+        const status = containerStatuses(pod).find(({ name }) => name === container.name);
         const key = `${textAt(pod, "metadata", "uid")}/${textAt(container, "name")}`;
         return this.#isWrong(key, status) ? [textAt(container, "image")] : [];
       }),

@@ -72,7 +72,7 @@ const primaries: Check = {
       .map(({ database }) => database);
     const findings = clustersOf(own, settings).map(async ({ name }) => {
       const exec: Exec = (...command) =>
-        kubectl(...inPrimary(name, ...command).filter((one) => one !== "-i"));
+        kubectl(...inPrimary(name, ...command).filter((argument) => argument !== "-i"));
       // The check of the base backups reports a missing bucket.
       const found = await Promise.all([
         checkDisk(kubectl, exec, name),

@@ -30,11 +30,13 @@ const failButton = (id: string, content: Content): Markup =>
 
 /** One chip for each label. It has the indices of its workloads. */
 function chips({ workloads }: ClusterMap, node: string, kind: MapWorkload["kind"]): Markup[] {
-  const own = workloads.filter((one) => one.kind === kind && podsOn(one, node).length > 0);
+  const own = workloads.filter(
+    (workload) => workload.kind === kind && podsOn(workload, node).length > 0,
+  );
   return [...groupBy(own, workloadLabel)].map(([label, group]) => {
-    const { length } = group.flatMap((one) => podsOn(one, node));
+    const { length } = group.flatMap((workload) => podsOn(workload, node));
     const count = length > 1 && markup` <small>×${length}</small>`;
-    const indices = group.map((one) => workloads.indexOf(one)).join(" ");
+    const indices = group.map((workload) => workloads.indexOf(workload)).join(" ");
     return markup`<li class="chip ${kind}" data-workload="${indices}">${label}${count}</li>`;
   });
 }
@@ -52,7 +54,7 @@ const arrivals = ({ workloads, scenarios }: Drawing, node: string): Markup[] =>
 
 function memoryBar({ workloads }: ClusterMap, { name, capacityMiB }: MapNode): Markup {
   const shares = kinds.map((kind) => {
-    const ofKind = workloads.filter((one) => one.kind === kind);
+    const ofKind = workloads.filter((workload) => workload.kind === kind);
     return (100 * requestedMiB(ofKind, name)) / capacityMiB;
   });
   const parts = kinds.map(

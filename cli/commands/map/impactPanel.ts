@@ -17,7 +17,8 @@ export const stateLabel = (state: WorkloadState, text = stateWords[state]): Mark
 
 /** Whether a service of a scenario stands for a workload. */
 export const hasTile = ({ services }: Scenario, { name, kind }: MapWorkload): boolean =>
-  kind === "service" && (name === dnsServerName || services.some((one) => one.name === name));
+  kind === "service" &&
+  (name === dnsServerName || services.some((service) => service.name === name));
 
 /** The affected workloads, grouped by what happens to them. A system workload counts only if it is down. */
 function affected({ workloads }: ClusterMap, scenario: Scenario): Markup[] {
@@ -33,19 +34,19 @@ function affected({ workloads }: ClusterMap, scenario: Scenario): Markup[] {
   const order = ["down", "moves", "degraded"] as const;
   // A program with several workloads is listed once, with its worst state.
   const listed = order
-    .flatMap((state) => all.filter((one) => one.state === state))
+    .flatMap((state) => all.filter((workload) => workload.state === state))
     .filter(
       ({ name, kind }, index, sorted) =>
         kind === "system" ||
-        sorted.findIndex((one) => one.name === name && one.kind === kind) === index,
+        sorted.findIndex((workload) => workload.name === name && workload.kind === kind) === index,
     );
   return order.flatMap((state) => {
-    const ofState = listed.filter((one) => one.state === state);
+    const ofState = listed.filter((workload) => workload.state === state);
     return [...groupBy(ofState, ({ reason }) => reason)].map(([reason, own]) => {
       const system = own.filter(({ kind }) => kind === "system");
       const folded = system.length > 2 ? system : [];
       const names = [
-        ...own.filter((one) => !folded.includes(one)).map(({ name }) => name),
+        ...own.filter((workload) => !folded.includes(workload)).map(({ name }) => name),
         ...(folded.length > 0 ? [plural(folded.length, "system workload")] : []),
       ];
       return markup`<li>${stateLabel(state)} <span><b>${names.join(", ")}</b> <span class="reason">– ${reason}</span></span></li>`;
@@ -75,4 +76,4 @@ ${note !== undefined && markup`<p class="detail">${note}</p>`}</div>`;
 
 /** The effects of every scenario. The script shows one of them. */
 export const impactPanel = (map: ClusterMap, scenarios: readonly Scenario[]): Markup =>
-  markup`<section class="impact" aria-label="Failure impact" aria-live="polite" tabindex="0">${scenarios.map((one) => section(map, one))}</section>`;
+  markup`<section class="impact" aria-label="Failure impact" aria-live="polite" tabindex="0">${scenarios.map((scenario) => section(map, scenario))}</section>`;

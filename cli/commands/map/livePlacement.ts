@@ -2,17 +2,16 @@ import { galeraName, pdnsLabels } from "../../../components/dns/names";
 import { inferenceName } from "../../../components/inference/names";
 import { isReady } from "../../../components/kubernetes/readiness";
 import { vaultNamespace } from "../../../components/vault/names";
+import type { Node, PersistentVolume, Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import { isExternal } from "../../../config/model/apps/external";
-import { type Json, objectsAt, textAt } from "../../../config/base/json";
 import { coreNamespaces, namespaceOwners } from "../../../config/model/cluster/installedParts";
 import { knativeServiceName } from "../../../config/model/apps/scaleToZero";
 import { parseQuantity } from "../../../config/base/quantity";
 import type { Settings } from "../../../config/sections/settings";
 import { sharedStorageClass } from "../../../config/sections/sharedStorage";
 import { groupBy } from "../../base/groupBy";
-import { mayRunOn, requestOf, selects } from "../../health/pods/podFit";
+import { mayRunOn, mountsVolume, requestOf, selects } from "../../health/pods/podFit";
 import {
-  claimNamesOf,
   controllerOf,
   isActive,
   isOfJob,
@@ -35,7 +34,11 @@ import {
 import { runningApps } from "./plannedPlacement";
 
 /** The objects of a cluster that the map reads. */
-export type ClusterObjects = Readonly<Record<"nodes" | "pods" | "volumes", readonly Json[]>>;
+export interface ClusterObjects {
+  readonly nodes: readonly Node[];
+  readonly pods: readonly Pod[];
+  readonly volumes: readonly PersistentVolume[];
+}
 
 const mebibyte = 2 ** 20;
 
@@ -48,45 +51,41 @@ const titles: Readonly<Record<string, string>> = {
   [`inference/${inferenceName}`]: "model server",
 };
 
-function liveNode(planned: MapNode, object: Json | undefined): MapNode {
+function liveNode(planned: MapNode, object: Node | undefined): MapNode {
   if (object === undefined) return { ...planned, problem: "not in the cluster" };
-  const addresses = objectsAt(object, "status", "addresses");
+  const addresses = object.status?.addresses ?? [];
   const address = addresses.find(({ type }) => type === "ExternalIP") ?? addresses[0];
-  const allocatable = parseQuantity(textAt(object, "status", "allocatable", "memory"));
+  const allocatable = parseQuantity(object.status?.allocatable?.["memory"] ?? "");
   return {
     ...planned,
-    address: planned.address ?? (textAt(address, "address") || undefined),
+    address: planned.address ?? address?.address ?? undefined,
     capacityMiB: allocatable ? allocatable / mebibyte : planned.capacityMiB,
     problem: isReady(object) ? undefined : "not ready",
   };
 }
 
-const ownerKind = (pod: Json): string => textAt(controllerOf(pod), "kind");
+const ownerKind = (pod: Pod): string => controllerOf(pod)?.kind ?? "";
 
 /** A ReplicaSet has the name of its Deployment and a hash. A static pod ends with the name of its node. */
-function workloadName(pod: Json): string {
+function workloadName(pod: Pod): string {
   // Each name server has a Deployment of its own.
   if (selects({ matchLabels: pdnsLabels("server") }, pod)) return dnsServerName;
   // Each revision of a Knative Service has a Deployment of its own.
   const service = labelOf(pod, "serving.knative.dev/service");
   if (service === knativeServiceName(namespaceOf(pod))) return namespaceOf(pod);
   if (service !== "") return service;
-  const owner = textAt(controllerOf(pod), "name");
+  const owner = controllerOf(pod)?.name ?? "";
   if (ownerKind(pod) === "ReplicaSet") return owner.replace(/-[^-]+$/, "");
   if (labelOf(pod, "cnpg.io/cluster") !== "") return databaseTitle(owner);
   if (ownerKind(pod) === "Node") return nameOf(pod).replace(`-${owner}`, "");
   return owner || nameOf(pod);
 }
 
-const isPerNode = (pod: Json): boolean => ["DaemonSet", "Node"].includes(ownerKind(pod));
+const isPerNode = (pod: Pod): boolean => ["DaemonSet", "Node"].includes(ownerKind(pod));
 
-function livePod(pod: Json, { nodes, volumes }: ClusterObjects): MapPod {
-  const claims = claimNamesOf(pod);
+function livePod(pod: Pod, { nodes, volumes }: ClusterObjects): MapPod {
   const hasVolume = volumes.some(
-    (volume) =>
-      textAt(volume, "spec", "claimRef", "namespace") === namespaceOf(pod) &&
-      claims.includes(textAt(volume, "spec", "claimRef", "name")) &&
-      textAt(volume, "spec", "storageClassName") !== sharedStorageClass,
+    (volume) => mountsVolume(pod, volume) && volume.spec?.storageClassName !== sharedStorageClass,
   );
   // Other controllers wait until the failed node confirms the end of the pod.
   const isReplaced = ownerKind(pod) === "ReplicaSet";
@@ -126,7 +125,7 @@ export function livePlacement(settings: Settings, cluster: ClusterObjects): Plac
   const absent = apps
     .filter((name) => !workloads.some(({ app }) => app === name))
     .map((name): MapWorkload => ({ name, app: name, kind: "app", isPerNode: false, pods: [] }));
-  const objectOf = (name: string): Json | undefined =>
+  const objectOf = (name: string): Node | undefined =>
     cluster.nodes.find((node) => nameOf(node) === name);
   return {
     nodes: settings.nodes.map((node) => liveNode(plannedNode(node), objectOf(node.name))),

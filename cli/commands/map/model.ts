@@ -87,7 +87,11 @@ export const podsOn = ({ pods }: MapWorkload, node: string): readonly MapPod[] =
   pods.filter((pod) => pod.node === node);
 
 export const requestedMiB = (workloads: readonly MapWorkload[], node: string): number =>
-  sum(workloads.flatMap((one) => podsOn(one, node)).map(({ requestMiB }) => requestMiB));
+  sum(workloads.flatMap((workload) => podsOn(workload, node)).map(({ requestMiB }) => requestMiB));
+
+/** The names of operators, agents and exporters. */
+const systemName =
+  /operator|webhook|agent|external-dns|plugin|cloudnative-pg|exporter|-metrics|metrics-|prober|-galera$/;
 
 /** The kind of a workload that the program installs. */
 export const kindOf = (
@@ -95,13 +99,7 @@ export const kindOf = (
   section: string | undefined,
   isPerNode: boolean,
 ): MapWorkload["kind"] =>
-  section === undefined ||
-  isPerNode ||
-  /operator|webhook|agent|external-dns|plugin|cloudnative-pg|exporter|-metrics|metrics-|prober|-galera$/.test(
-    name,
-  )
-    ? "system"
-    : "service";
+  section === undefined || isPerNode || systemName.test(name) ? "system" : "service";
 
 /** The programs that consist of several workloads, by their section. */
 const products: Readonly<Record<string, string>> = {

@@ -1,7 +1,6 @@
 import { isObject } from "../../../config/base/json";
 import { createHash } from "node:crypto";
 import { totalEuros } from "../../../config/model/cost/bill";
-import { textAt } from "../../../config/base/json";
 import { sum } from "../../../config/base/sum";
 import type { Settings } from "../../../config/sections/settings";
 import { timeText } from "../../backups/data/text";
@@ -27,7 +26,7 @@ export function clusterMap(
   const others = (cluster?.nodes ?? [])
     .map(nameOf)
     .filter((name) => !settings.nodes.some((node) => node.name === name));
-  const osImage = textAt(cluster?.nodes[0], "status", "nodeInfo", "osImage");
+  const osImage = cluster?.nodes[0]?.status?.nodeInfo?.osImage ?? "";
   const talosVersion = /\((v[\d.]+)\)/.exec(osImage)?.[1] ?? settings.cluster.talosVersion;
   return {
     settings: { ...settings, cluster: { ...settings.cluster, talosVersion } },

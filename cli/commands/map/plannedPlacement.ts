@@ -36,16 +36,25 @@ const workersAt = ({ nodes }: Settings, site: Site | undefined): readonly NodeSe
 
 const gpuNodes = ({ nodes }: Settings): readonly NodeSettings[] => nodes.filter(hasGpu);
 
+/** The nodes that each have one of these pods. Undefined if the scheduler chooses. */
+function fixedNodesOf(
+  settings: Settings,
+  { name, placement }: InstalledPods,
+): readonly NodeSettings[] | undefined {
+  if (placement === "members") return topologyOf(settings).quorum;
+  if (placement === "gpu") return gpuNodes(settings);
+  if (name === dnsServerName)
+    return settings.nodes.filter((node) => isNameServer(settings, node.name));
+  return undefined;
+}
+
 function installedDemand(settings: Settings, pods: InstalledPods): Demand {
   const { name, section, placement, site, isSpread, replicas = 1, size } = pods;
-  const { quorum } = topologyOf(settings);
   const isPerNode = placement === "every" || pods.isDaemonSet === true;
   const atSite = settings.nodes.filter((node) => site === undefined || node.site === site);
   const workers = workersAt(settings, site);
-  const fixed = { members: quorum, gpu: gpuNodes(settings) };
   const isBound = placement === "members" || placement === "gpu";
-  const servers = settings.nodes.filter((node) => isNameServer(settings, node.name));
-  const own = isBound ? fixed[placement] : name === dnsServerName ? servers : undefined;
+  const own = fixedNodesOf(settings, pods);
   // A CSI controller tolerates the taints of a site without workers.
   const nodes = own ?? (isPerNode || workers.length === 0 ? atSite : workers);
   const plan = settings.features?.find(({ key }) => key === section)?.plan;
@@ -106,7 +115,7 @@ export function plannedPlacement(settings: Settings): Placement {
     const load = (name: string): number =>
       10 * pods.filter(({ node }) => node === name).length + (shares.get(name) ?? 0);
     while (pods.length < (replicas === "each" ? names.length : replicas)) {
-      const [best] = names.toSorted((one, other) => load(one) - load(other));
+      const [best] = names.toSorted((a, b) => load(a) - load(b));
       const node = nodes.find(({ name }) => name === best);
       if (node) shares.set(node.name, (shares.get(node.name) ?? 0) + requestMiB / node.capacityMiB);
       const movesTo = replicas === "each" ? [] : names;
@@ -118,7 +127,7 @@ export function plannedPlacement(settings: Settings): Placement {
   const rank = ({ replicas, requestMiB }: Demand): number =>
     replicas === "each" ? Number.MAX_SAFE_INTEGER : requestMiB;
   const placed = new Map(
-    demands.toSorted((one, other) => rank(other) - rank(one)).map((one) => [one, place(one)]),
+    demands.toSorted((a, b) => rank(b) - rank(a)).map((demand) => [demand, place(demand)]),
   );
   const workloads = demands.map((demand): MapWorkload => {
     const { name, kind, section, app, isPerNode } = demand;

@@ -18,7 +18,7 @@ export interface OpenPort {
 
 const vpsPorts = (settings: Settings): readonly OpenPort[] =>
   firewallRules({ ...settings.network, publishedPorts: publishedPorts(settings) })
-    .toSorted((one, other) => Number(one.port) - Number(other.port))
+    .toSorted((a, b) => Number(a.port) - Number(b.port))
     .map(({ port, protocol, sourceIps, description }) => ({
       site: "vps",
       port: `${port}/${protocol}`,
@@ -46,14 +46,14 @@ function homePorts(settings: Settings): readonly OpenPort[] {
     homeEntry.length > 0 && ["443/tcp", "Home proxy"],
     ...ofApps,
     ...featurePortsOf(settings.features).map(
-      (one) => isEntry && ([portText(one), one.description] as const),
+      (port) => isEntry && ([portText(port), port.description] as const),
     ),
     hasApi && ["6443/tcp", "Kubernetes API"],
     ["50000/tcp", "Talos API"],
   ];
-  return ports.flatMap((one) =>
-    one ? [{ site: "home", port: one[0], clients: "LAN", purpose: one[1] }] : [],
-  );
+  return ports
+    .filter((open) => open !== false)
+    .map(([port, purpose]) => ({ site: "home", port, clients: "LAN", purpose }));
 }
 
 export const openPorts = (settings: Settings): readonly OpenPort[] =>

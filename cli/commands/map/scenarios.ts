@@ -30,23 +30,25 @@ export const siteTitles: Readonly<Record<Site, string>> = { vps: "Hetzner", home
 
 const linkNote = "Requests that enter at Hetzner do not reach pods at home.";
 
-const counted = (
+function counted(
   name: string,
   left: number,
   all: number,
   noun: string,
   works = left > 0,
-): ServiceOutcome => ({
-  name,
-  state: !works ? "down" : left < all ? "degraded" : "up",
-  reason: `${left} of ${plural(all, noun)} up`,
-});
+): ServiceOutcome {
+  const reason = `${left} of ${plural(all, noun)} up`;
+  if (!works) return { name, state: "down", reason };
+  if (left >= all) return { name, state: "up", reason };
+  return { name, state: "degraded", reason, count: { some: left, all, are: "up" } };
+}
 
 /** It counts the worst state, and is down if most applications are. */
 function applications(outcomes: readonly WorkloadOutcome[]): ServiceOutcome {
   const name = "Applications";
   const all = outcomes.length;
-  const count = (test: (one: WorkloadOutcome) => boolean): number => outcomes.filter(test).length;
+  const count = (test: (outcome: WorkloadOutcome) => boolean): number =>
+    outcomes.filter(test).length;
   const down = count(({ state }) => state === "down");
   const [worst, ...others] = Object.entries({
     down,
@@ -59,6 +61,7 @@ function applications(outcomes: readonly WorkloadOutcome[]): ServiceOutcome {
     name,
     state: 2 * down > all ? "down" : "degraded",
     reason: [`${worst[1]} of ${plural(all, "app")} ${worst[0]}`, ...parts].join(", "),
+    count: { some: worst[1], all, are: worst[0] },
   };
 }
 
@@ -72,7 +75,9 @@ function servicesOf(
     settings.nodes.filter(test).length;
   const ofWorkload = (section: keyof typeof quorumServices): ServiceOutcome[] => {
     const name = quorumServices[section];
-    const index = workloads.findIndex((one) => one.section === section && one.name === name);
+    const index = workloads.findIndex(
+      (workload) => workload.section === section && workload.name === name,
+    );
     const [outcome, size] = [outcomes[index], workloads[index]?.pods.length ?? 0];
     if (outcome === undefined) return [];
     return [{ name, ...outcome, reason: outcome.reason || `${size} of ${plural(size, "pod")} up` }];

@@ -9,7 +9,7 @@ import { type Content, euros, type Markup, markup } from "./html";
 import { hasTile, stateLabel } from "./impactPanel";
 import { type ClusterMap, workloadLabel } from "./model";
 import { openPorts } from "./ports";
-import { type Scenario, siteTitles } from "./scenarios";
+import { type Scenario, type ServiceOutcome, siteTitles } from "./scenarios";
 
 interface TableOptions {
   readonly style?: string;
@@ -37,9 +37,11 @@ ${note && markup`<p class="detail">${note}</p>`}</section>`
   );
 }
 
-/** `2 of 3 up` for the reason `2 of 3 nodes up`. */
-const shortCount = (reason: string): string | undefined =>
-  /^(\d+ of \d+) \w+( \w+)/.exec(reason)?.slice(1).join("");
+/** A cell has room for a count without its noun, such as `2 of 3 up`. */
+function serviceCell({ state, count }: ServiceOutcome): Markup {
+  if (count === undefined) return stateLabel(state);
+  return stateLabel(state, `${count.some} of ${count.all} ${count.are}`);
+}
 
 function failureTable({ workloads }: ClusterMap, [now, ...failures]: readonly Scenario[]): Content {
   const downIn = (scenario: Scenario): string => {
@@ -53,13 +55,7 @@ function failureTable({ workloads }: ClusterMap, [now, ...failures]: readonly Sc
     ["If this fails", ...(now?.services.map(({ name }) => name) ?? [])],
     failures.map((scenario) => [
       scenario.subject.replace(/^the /, ""),
-      ...scenario.services.map(({ state, reason }) => {
-        const count = shortCount(reason);
-        return stateLabel(
-          state,
-          state === "degraded" || count?.endsWith("down") ? count : undefined,
-        );
-      }),
+      ...scenario.services.map(serviceCell),
     ]),
     { style: "wide", below: failures.map(downIn) },
   );
@@ -109,7 +105,7 @@ function hostnameTable(settings: Settings): Content {
     ...(models === undefined ? [] : [ingress(models, "model server")]),
   ];
   const unused = settings.gateway.hostnames
-    .filter((name) => !routed.some((one) => one.name === name))
+    .filter((name) => !routed.some((route) => route.name === name))
     .map((name) => ingress(name, "your routes"));
   return table(
     "Host names",

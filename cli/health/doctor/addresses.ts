@@ -13,7 +13,7 @@ export const addresses: Check = {
     if (given.length === 0) return [];
     const existing = await context.hetzner.primaryIps();
     return given.map(({ id, address, name, path }) => {
-      const found = existing.find((one) => one.id === id);
+      const found = existing.find((primaryIp) => primaryIp.id === id);
       if (found?.ip !== address) {
         const seen = `the project has no primary IP ${id} with the address ${address}`;
         const fix = `correct ${path} from 'hcloud primary-ip list'. If the address of a deployed node was deleted: docs/runbooks/replace-nodes.md#the-node-is-lost`;

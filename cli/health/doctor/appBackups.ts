@@ -1,11 +1,11 @@
 import { backedUpPaths } from "../../../components/apps/volumeBackup";
+import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import { appsIn } from "../../../config/model/apps/resolved";
 import {
   backupNamespace,
   backupSites,
   maintenanceName,
 } from "../../../config/model/backups/server";
-import { type Json, textAt } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
 import { namespace as bucketsNamespace } from "../../../features/buckets/requests";
 import { nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
@@ -40,11 +40,12 @@ async function deletedCronJobs(
   { stack, state }: CheckContext,
   existing: readonly string[],
 ): Promise<readonly Finding[]> {
-  const isOfBackups = (job: Json): boolean =>
-    nameOf(job) === "backup" || [backupNamespace, bucketsNamespace].includes(namespaceOf(job));
+  const isOfBackups = (cronJob: KubernetesObject): boolean =>
+    nameOf(cronJob) === "backup" ||
+    [backupNamespace, bucketsNamespace].includes(namespaceOf(cronJob));
   return (await state.overview()).deployment.resources
-    .map(({ inputs = {} }) => inputs as Json)
-    .filter((one) => textAt(one, "kind") === "CronJob" && isOfBackups(one))
+    .map(({ inputs = {} }) => inputs as KubernetesObject)
+    .filter((object) => object.kind === "CronJob" && isOfBackups(object))
     .map(qualifiedName)
     .filter((name) => !existing.includes(name))
     .map((name) =>

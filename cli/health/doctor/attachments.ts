@@ -1,4 +1,7 @@
-import { type JsonObject, textAt, valueAt } from "../../../config/base/json";
+import type {
+  PersistentVolume,
+  VolumeAttachment,
+} from "../../../config/base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../config/base/messageOf";
 import { hasAccountAt } from "../../../config/model/nodes/topology";
 import type { Settings, Site } from "../../../config/sections/settings";
@@ -19,7 +22,7 @@ import {
   holdersAt,
   type VendorContext,
 } from "../../stack/vendors/attachedDisks";
-import { isHandleOf } from "../../stack/vendors/diskIdentity";
+import { driverOfVolume, handleOfVolume, isHandleOf } from "../../stack/vendors/diskIdentity";
 import { type Check, type Finding, ok, problem, unknown } from "../checks/check";
 import { deployedCluster } from "./deployedCluster";
 
@@ -45,31 +48,42 @@ const place = (machine: string, slot?: string): string =>
 const diskTitle = ({ id, place: where }: AttachedDisk): string =>
   "host" in where ? `${id} on ${where.host}` : id;
 
+/** Proxmox CSI records the SCSI slot. A volume at Hetzner has none. */
+function slotOf({ status }: VolumeAttachment): string | undefined {
+  const lun = status?.attachmentMetadata?.["lun"];
+  return lun ? `scsi${lun}` : undefined;
+}
+
 function differencesOf(
-  volume: JsonObject,
-  attachments: readonly JsonObject[],
+  volume: PersistentVolume,
+  attachments: readonly VolumeAttachment[],
   holders: readonly Holder[],
 ): readonly Difference[] {
-  const handle = textAt(volume, "spec", "csi", "volumeHandle");
+  const handle = handleOfVolume(volume);
   const about = { volume: nameOf(volume), handle, claim: claimOfVolume(volume) };
   const diskAt = (holder?: Holder) => holder?.disks.find((disk) => isHandleOf(handle, disk.place));
-  const stale = attachments.flatMap((one) => {
-    const holder = holders.find(({ node }) => node?.name === nodeNameOf(one));
-    const [disk, lun] = [diskAt(holder), textAt(one, "status", "attachmentMetadata", "lun")];
-    const slot = lun === "" ? undefined : `scsi${lun}`;
-    const isUnderWay = valueAt(one, "status", "attached") !== true || isDeleted(one);
+  const stale = attachments.flatMap((attachment) => {
+    const holder = holders.find(({ node }) => node?.name === nodeNameOf(attachment));
+    const [disk, slot] = [diskAt(holder), slotOf(attachment)];
+    const isUnderWay = !attachment.status?.attached || isDeleted(attachment);
     if (isUnderWay || (disk && disk.slot === slot)) return [];
-    const other = slot && holder?.disks.find((candidate) => candidate.slot === slot);
-    const seen = `Kubernetes expects its disk at ${place(nodeNameOf(one), slot)}, ${other ? `which has another one: ${diskTitle(other)}` : "where it is not attached"}`;
-    return { ...about, seen, holder, attachment: nameOf(one) };
+    const inSlot = slot && holder?.disks.find((candidate) => candidate.slot === slot);
+    const instead = inSlot
+      ? `which has another one: ${diskTitle(inSlot)}`
+      : "where it is not attached";
+    const seen = `Kubernetes expects its disk at ${place(nodeNameOf(attachment), slot)}, ${instead}`;
+    return { ...about, seen, holder, attachment: nameOf(attachment) };
   });
+  const recordedNodes = attachments.map(nodeNameOf);
   const unrecorded = holders
-    .filter((one) => diskAt(one) && !attachments.map(nodeNameOf).includes(one.node?.name ?? ""))
-    .map((holder) => ({
-      ...about,
-      holder,
-      seen: `its disk is attached to ${place(holder.node?.name ?? holder.title, diskAt(holder)?.slot)}, ${holder.node ? "and Kubernetes has no record of that" : "which is no node of this stack"}`,
-    }));
+    .filter((holder) => diskAt(holder) && !recordedNodes.includes(holder.node?.name ?? ""))
+    .map((holder) => {
+      const where = place(holder.node?.name ?? holder.title, diskAt(holder)?.slot);
+      const fault = holder.node
+        ? "and Kubernetes has no record of that"
+        : "which is no node of this stack";
+      return { ...about, holder, seen: `its disk is attached to ${where}, ${fault}` };
+    });
   return [...stale, ...unrecorded];
 }
 
@@ -82,16 +96,17 @@ export async function compareAttachments(
   context: VendorContext,
   cluster: Cluster,
   site: Site,
-  given?: readonly JsonObject[],
+  given?: readonly PersistentVolume[],
 ): Promise<readonly Difference[]> {
-  const volumes = (given ?? (await cluster.list("/api/v1/persistentvolumes"))).filter(
-    (one) => textAt(one, "spec", "csi", "driver") === csiDrivers[site],
-  );
+  const ofCluster: readonly PersistentVolume[] =
+    given ?? (await cluster.list("/api/v1/persistentvolumes"));
+  const volumes = ofCluster.filter((volume) => driverOfVolume(volume) === csiDrivers[site]);
   if (volumes.length === 0) return [];
   const look = async (): Promise<readonly Difference[]> => {
-    const [holders, all] = [await holdersAt(context, site), await cluster.list(attachmentsPath)];
-    const of = (volume: JsonObject): readonly JsonObject[] =>
-      all.filter((one) => attachedVolumeOf(one) === nameOf(volume));
+    const holders = await holdersAt(context, site);
+    const all: readonly VolumeAttachment[] = await cluster.list(attachmentsPath);
+    const of = (volume: PersistentVolume): readonly VolumeAttachment[] =>
+      all.filter((attachment) => attachedVolumeOf(attachment) === nameOf(volume));
     return volumes.flatMap((volume) => differencesOf(volume, of(volume), holders));
   };
   const first = (await look()).map(({ volume }) => volume);
@@ -113,7 +128,9 @@ export const attachments: Check = {
       try {
         const found = await compareAttachments(context, cluster, site);
         if (found.length === 0) return [ok(site, "Kubernetes and the vendor agree")];
-        return found.map((one) => problem(one.claim, one.seen, isForeign(one) ? foreignFix : fix));
+        return found.map((difference) =>
+          problem(difference.claim, difference.seen, isForeign(difference) ? foreignFix : fix),
+        );
       } catch (error) {
         if (error instanceof UnavailableError) return [unknown(site, error.problem, error.fix)];
         return [unknown(site, messageOf(error), "kubectl get volumeattachments")];

@@ -1,7 +1,6 @@
 import { allRepositories } from "../../../components/backup/scripts";
-import { backupNamespace } from "../../../config/model/backups/server";
-import { textAt } from "../../../config/base/json";
 import type { CronJob } from "../../../config/base/kubernetes/kinds/builtIn";
+import { backupNamespace } from "../../../config/model/backups/server";
 import { variablesOfCronJob } from "../../stack/cluster/cronJob";
 import { type BackupObjects, type BackupVerdict, isFault } from "../backupJudge";
 import { runAgain } from "../backupSteps";
@@ -14,7 +13,7 @@ const kubectl = `kubectl -n ${backupNamespace}`;
 /** The URL of the folder in which the maintenance works. */
 function bucketOf(cronJob: CronJob): string {
   const variable = variablesOfCronJob(cronJob).find(({ name }) => name === "FOLDER_URL");
-  return textAt(variable, "value").replace(/^s3:/, "");
+  return variable?.value?.replace(/^s3:/, "") ?? "";
 }
 
 /** Reports each repository in which the last maintenance found a fault, and a maintenance that does not run. */

@@ -13,30 +13,44 @@ import { findingOf, isOfFiles, type JudgedBackups, judgedBackups } from "./judge
 import { isUndeployed } from "./undeployed";
 import { restoreFirst, withRestoreStep } from "./unfinishedRestore";
 
-const undeployedJob = "its backup is not deployed yet";
+/** What the bucket shows of a job. */
+interface Look {
+  readonly job: BackupJob;
+  readonly finding: Finding;
+  /** The cluster runs, and the next deployment creates the job. */
+  readonly isUndeployed?: true;
+  /** The fix is a new backup. */
+  readonly asksForBackup?: true;
+  /** The bucket cannot be listed. */
+  readonly isUnlisted?: true;
+}
 
 const subjectOf = ({ name, settings }: BackupJob): string =>
   `${name} in ${settings.bucket}/${settings.prefix}`;
 
-async function checkAge(context: CheckContext, job: BackupJob): Promise<Finding> {
+async function checkAge(context: CheckContext, job: BackupJob): Promise<Look> {
   const { settings, pattern, command, schedule } = job;
   const subject = subjectOf(job);
   const limit = maximumAgeHours(settings.cron, context.now);
   if (limit === undefined) {
     const fix = "set cron to five fields that match a date, in UTC, such as '23 3 * * *'";
-    return problem(subject, `the schedule never runs, got '${settings.cron}'`, fix);
+    return {
+      job,
+      finding: problem(subject, `the schedule never runs, got '${settings.cron}'`, fix),
+    };
   }
   const newest = (await context.bucket.folder(settings).files(pattern)).at(-1)?.time.getTime();
   if (newest === undefined) {
     if ((await context.state.outputs())["kubeconfig"] === undefined)
-      return ok(subject, "no backup, because the cluster is not deployed yet");
-    return schedule !== undefined && (await isUndeployed(context, schedule))
-      ? ok(subject, undeployedJob)
-      : problem(subject, "no backup", command);
+      return { job, finding: ok(subject, "no backup, because the cluster is not deployed yet") };
+    if (schedule !== undefined && (await isUndeployed(context, schedule)))
+      return { job, finding: ok(subject, "its backup is not deployed yet"), isUndeployed: true };
+    return { job, finding: problem(subject, "no backup", command), asksForBackup: true };
   }
   const ageHours = (context.now.getTime() - newest) / 3_600_000;
   const seen = `the newest backup is ${ageHours.toFixed(1)} hours old, maximum ${limit.toFixed(0)}`;
-  return ageHours <= limit ? ok(subject, seen) : problem(subject, seen, command);
+  if (ageHours <= limit) return { job, finding: ok(subject, seen) };
+  return { job, finding: problem(subject, seen, command), asksForBackup: true };
 }
 
 /** Data for which the stack file configures no backups. */
@@ -58,11 +72,11 @@ function missingJobs({ settings }: CheckContext): readonly Finding[] {
   ].map((finding) => ({ ...finding, isUnset: true }));
 }
 
-const checkBucket = (context: CheckContext, job: BackupJob): Promise<Finding> =>
+const checkBucket = (context: CheckContext, job: BackupJob): Promise<Look> =>
   checkAge(context, job).catch((error: unknown) => {
     if (!(error instanceof UnavailableError)) throw error;
     const finding = error instanceof RcloneError && error.isMissing ? problem : unknown;
-    return finding(job.name, error.problem, error.fix);
+    return { job, finding: finding(job.name, error.problem, error.fix), isUnlisted: true };
   });
 
 /** This check also runs where only the bucket can be reached, as in CI. */
@@ -86,19 +100,20 @@ function fixOf(verdict: BackupVerdict, command?: string): string {
 }
 
 /** A file can be missing while the last Job has not failed, such as before the first one. */
-function withStepOf(verdicts: readonly BackupVerdict[], job: BackupJob, finding: Finding): Finding {
+function withStepOf(
+  verdicts: readonly BackupVerdict[],
+  { job, finding, asksForBackup }: Look,
+): Finding {
   const verdict = verdicts.find((candidate) => isOfJob(candidate, job));
-  const asksForBackup = finding.fix === job.command;
   return verdict && asksForBackup ? { ...finding, fix: fixOf(verdict, job.command) } : finding;
 }
 
-const withoutVerdict = (finding: Finding): Finding =>
-  finding.outcome === "ok" && finding.seen !== undeployedJob
-    ? {
-        ...finding,
-        seen: `${finding.seen}; its last job is not checked, because the cluster cannot be read`,
-      }
-    : finding;
+function withoutVerdict(look: Look): Finding {
+  const { finding } = look;
+  if (finding.outcome !== "ok" || look.isUndeployed) return finding;
+  const seen = `${finding.seen}; its last job is not checked, because the cluster cannot be read`;
+  return { ...finding, seen };
+}
 
 /** A fault of a job whose files this check does not list. */
 function otherFault(cluster: BackupObjects, verdict: BackupVerdict): Finding {
@@ -118,20 +133,20 @@ async function checkJobs(context: CheckContext): Promise<readonly Finding[]> {
   if (jobs.length === 0) return [];
   const [judged, ...looks] = await Promise.all([
     judgedIfReachable(context),
-    ...jobs.map(async (job) => ({ job, finding: await checkBucket(context, job) })),
+    ...jobs.map((job) => checkBucket(context, job)),
   ]);
   if (judged === "undeployed") return looks.map(({ finding }) => finding);
-  if (judged === "unread") return looks.map(({ finding }) => withoutVerdict(finding));
+  if (judged === "unread") return looks.map(withoutVerdict);
   const { cluster, verdicts } = judged;
   const faults = verdicts.filter((verdict) => isOfFiles(verdict) && isFault(verdict));
-  const ofJobs = looks.flatMap(({ job, finding }) => {
+  const ofJobs = looks.flatMap((look) => {
+    const { job, finding, isUnlisted } = look;
     const fault = faults.find((verdict) => isOfJob(verdict, job));
     const isUnread = job.schedule?.kind === "ScheduledBackup" && cluster.unread.databases;
-    if (fault === undefined)
-      return isUnread ? withoutVerdict(finding) : withStepOf(verdicts, job, finding);
+    if (fault === undefined) return isUnread ? withoutVerdict(look) : withStepOf(verdicts, look);
     const ofCluster = findingOf(cluster, fault, subjectOf(job), fixOf(fault, job.command));
     // A bucket that cannot be listed has a fix of its own.
-    return finding.subject === ofCluster.subject ? ofCluster : [finding, ofCluster];
+    return isUnlisted ? [finding, ofCluster] : ofCluster;
   });
   const others = faults
     .filter((verdict) => !jobs.some((job) => isOfJob(verdict, job)))

@@ -28,11 +28,11 @@ export function sharedFolders({ directory, stack }: CheckContext): readonly Find
   if (own.length === 0) return [];
   const others = stackNames(directory)
     .filter((name) => ![stack, labStack].includes(name))
-    .flatMap((name) => foldersOf(directory, name).map((one) => ({ ...one, name })));
+    .flatMap((name) => foldersOf(directory, name).map((written) => ({ ...written, name })));
   return own.flatMap(({ setting, host, folder }) => {
-    const other = others.find((one) => one.host === host && one.folder === folder);
-    if (other === undefined) return [];
-    const seen = `Pulumi.${other.name}.yaml names the same folder, ${folder}, so a restore can take the data of the other cluster`;
+    const sharing = others.find((written) => written.host === host && written.folder === folder);
+    if (sharing === undefined) return [];
+    const seen = `Pulumi.${sharing.name}.yaml names the same folder, ${folder}, so a restore can take the data of the other cluster`;
     const fix = `change the prefix in the stack that has no backups there, because a restore looks only at the new one. For this stack: ${otherPrefix(setting, stack)}`;
     return problem(setting, seen, fix);
   });

@@ -1,4 +1,5 @@
-import { messageOf } from "../../../config/base/messageOf";
+import { fixOf, problemOf } from "../../../config/base/fixableError";
+import { PulumiError } from "../../../config/base/pulumi/error";
 import { UnavailableError } from "../../base/unavailableError";
 import type { Cluster } from "../../stack/cluster/cluster";
 import type { CheckContext } from "../checks/check";
@@ -13,8 +14,8 @@ export async function deployedCluster({
   try {
     return (await administrator()).cluster.impatient;
   } catch (error) {
-    const [problem = "", fix = `hybrid status --stack ${stack}`] =
-      messageOf(error).split(". Fix: ");
-    throw new UnavailableError(problem, fix);
+    // A PulumiError arrives here for an invalid state, which its general fix does not mend.
+    const fix = error instanceof PulumiError ? undefined : fixOf(error);
+    throw new UnavailableError(problemOf(error), fix ?? `hybrid status --stack ${stack}`);
   }
 }

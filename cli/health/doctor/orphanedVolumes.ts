@@ -1,8 +1,12 @@
-import { type JsonObject, textAt } from "../../../config/base/json";
+import type {
+  PersistentVolume,
+  PersistentVolumeClaim,
+} from "../../../config/base/kubernetes/kinds/builtIn";
 import { claimOfVolume } from "../../backups/loss/loss";
 import { nameOf, qualifiedName, uidOf } from "../../stack/cluster/objects";
 import { csiDrivers } from "../../stack/vendors/attachedDisks";
 import {
+  driverOfVolume,
   handleOfVolume,
   type HetznerPlace,
   isHandleOf,
@@ -38,8 +42,8 @@ export interface UnusedDisk extends DriverDisk {
 }
 
 export interface ClusterVolumes {
-  readonly volumes: readonly JsonObject[];
-  readonly claims: readonly JsonObject[];
+  readonly volumes: readonly PersistentVolume[];
+  readonly claims: readonly PersistentVolumeClaim[];
 }
 
 /** CSI drivers create these names and labels. Disks that an owner created by hand have none. */
@@ -77,18 +81,18 @@ export const proxmoxDisks = (
 const commonName = (name: string): string =>
   /pvc-[\da-f-]{36}/.exec(name)?.[0] ?? name.replace(/^.*[:/]vm-\d+-|\.(raw|qcow2|vmdk)$/g, "");
 
-const isDiskOf = (volume: JsonObject, { driver, place }: DriverDisk): boolean =>
-  textAt(volume, "spec", "csi", "driver") === driver && isHandleOf(handleOfVolume(volume), place);
+const isDiskOf = (volume: PersistentVolume, { driver, place }: DriverDisk): boolean =>
+  driverOfVolume(volume) === driver && isHandleOf(handleOfVolume(volume), place);
 
 /** The names that the cluster has in use, each with its claim and its PersistentVolume. */
 function namesInUse({ volumes, claims }: ClusterVolumes) {
-  const names = new Map<string, { readonly claim: string; readonly volume?: JsonObject }>();
+  const names = new Map<string, { readonly claim: string; readonly volume?: PersistentVolume }>();
   for (const claim of claims) {
-    const name = textAt(claim, "spec", "volumeName") || `pvc-${uidOf(claim)}`;
+    const name = claim.spec?.volumeName ?? `pvc-${uidOf(claim)}`;
     names.set(name, { claim: qualifiedName(claim) });
   }
   for (const volume of volumes) {
-    const isClaimed = textAt(volume, "spec", "claimRef", "name") !== "";
+    const isClaimed = Boolean(volume.spec?.claimRef?.name);
     const use = { claim: isClaimed ? claimOfVolume(volume) : nameOf(volume), volume };
     const place = placeOfHandle(handleOfVolume(volume));
     names.set(nameOf(volume), use);
@@ -109,7 +113,7 @@ export function unusedDisks(
       const use = names.get(commonName(disk.name));
       if (use === undefined) return disk;
       const { claim, volume } = use;
-      const hasOwnDisk = volume !== undefined && disks.some((other) => isDiskOf(volume, other));
+      const hasOwnDisk = volume !== undefined && disks.some((listed) => isDiskOf(volume, listed));
       return { ...disk, namesake: { claim, handle: volume && handleOfVolume(volume), hasOwnDisk } };
     });
 }

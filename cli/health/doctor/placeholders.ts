@@ -6,8 +6,8 @@ import { type Check, ok, problem } from "../checks/check";
 export const placeholders: Check = {
   name: "placeholders",
   run: ({ settings, stack }) => {
-    const findings = placeholderProblems(settings).map((one) =>
-      problem(`hybrid:${one.path}`, one.message, printedFix(one, stack)),
+    const findings = placeholderProblems(settings).map((placeholder) =>
+      problem(`hybrid:${placeholder.path}`, placeholder.message, printedFix(placeholder, stack)),
     );
     return Promise.resolve(
       findings.length > 0 ? findings : [ok("stack file", "has no example values")],

@@ -85,9 +85,9 @@ async function checkEndpoint(context: CheckContext, hosts: readonly Host[]): Pro
   const { hostname } = new URL(context.settings.sites.home.proxmox.endpoint);
   const resolved = await lookup(hostname.replace(/^\[(.*)\]$/, "$1"), { all: true });
   for (const { name } of hosts.filter(({ online }) => online)) {
-    const own = (await context.proxmox.interfaces(name)).flatMap((one) => [
-      one.address,
-      one.address6,
+    const own = (await context.proxmox.interfaces(name)).flatMap(({ address, address6 }) => [
+      address,
+      address6,
     ]);
     if (!resolved.every(({ address }) => own.includes(address))) continue;
     return problem(

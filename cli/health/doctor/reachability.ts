@@ -8,7 +8,7 @@ import { readTalosconfig } from "../../stack/cluster/talosconfig";
 import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 
 const timeoutMilliseconds = 10_000;
-const talosPort = 50_000;
+const talosPort = 50000;
 
 const nodesSchema = z.array(
   z.object({ name: z.string(), site: z.string(), role: z.string(), address: z.string() }),
@@ -22,7 +22,7 @@ interface Api {
 /** The TCP APIs of a node. KubeSpan (51820/udp) does not respond to clients without a key. */
 const apisOf = (role: string): readonly Api[] => [
   { port: talosPort, name: "Talos API" },
-  ...(role === "controlplane" ? [{ port: 6_443, name: "Kubernetes API" }] : []),
+  ...(role === "controlplane" ? [{ port: 6443, name: "Kubernetes API" }] : []),
 ];
 
 /** @returns the reason if the connection fails */
@@ -62,7 +62,7 @@ async function run(context: CheckContext): Promise<readonly Finding[]> {
         if (error !== undefined) {
           const fix = fixOf(
             site,
-            isOwnMachine(context.settings.nodes.find((one) => one.name === name)),
+            isOwnMachine(context.settings.nodes.find((node) => node.name === name)),
           );
           return { ...problem(subject, `${api.name}: ${error}`, fix), node: name };
         }

@@ -1,6 +1,7 @@
 import { imageGiB, platformGiB, usualImageGiB } from "../../../catalog/apps/imageSizes";
+import type { PersistentVolumeClaim } from "../../../config/base/kubernetes/kinds/builtIn";
 import { resolvedAppsOf } from "../../../config/model/apps/resolved";
-import { type JsonObject, ownValue, textAt } from "../../../config/base/json";
+import { ownValue } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
 import { datastoreOfClass, homeClaimsOf } from "../../../config/model/cluster/claims";
 import { proxmoxHosts } from "../../../config/model/nodes/proxmoxHosts";
@@ -81,7 +82,7 @@ async function datastoreFindings(context: CheckContext): Promise<readonly Findin
  */
 export async function claimsWithoutRoom(
   { settings, proxmox }: Pick<CheckContext, "settings" | "proxmox">,
-  withDisks: () => Promise<readonly JsonObject[]>,
+  withDisks: () => Promise<readonly PersistentVolumeClaim[]>,
 ): Promise<readonly Finding[]> {
   const claims = hasVendor(settings, "proxmox") ? homeClaimsOf(settings) : [];
   if (claims.length === 0) return [];
@@ -89,17 +90,17 @@ export async function claimsWithoutRoom(
   const lists = proxmoxHosts(settings).map((host) => proxmox.datastores(host).catch(() => []));
   const datastores = (await Promise.all(lists)).flat().filter(({ active }) => active);
   const findings: Finding[] = [];
-  let existing: readonly JsonObject[] | undefined;
+  let existing: readonly PersistentVolumeClaim[] | undefined;
   for (const { owner, name, storageClass, sizeGiB, count = 1 } of claims) {
     const [id = "", size] = [datastoreOfClass(settings, storageClass), sizeGiB / (count || 1)];
     const free = Math.max(
-      ...datastores.filter((one) => one.storage === id).map((one) => one.avail),
+      ...datastores.filter(({ storage }) => storage === id).map(({ avail }) => avail),
     );
     if (free < 0 || size * gib <= free) continue;
     // Operators and charts name the claims of features.
-    const isSame = (claim: JsonObject): boolean =>
+    const isSame = (claim: PersistentVolumeClaim): boolean =>
       name === undefined
-        ? textAt(claim, "spec", "storageClassName") === storageClass &&
+        ? claim.spec?.storageClassName === storageClass &&
           parseQuantity(requestedSize(claim)) === size * gib
         : qualifiedName(claim) === name;
     if ((existing ??= await withDisks()).some(isSame)) continue;
@@ -110,7 +111,7 @@ export async function claimsWithoutRoom(
   return findings;
 }
 
-async function boundClaims(context: CheckContext): Promise<readonly JsonObject[]> {
+async function boundClaims(context: CheckContext): Promise<readonly PersistentVolumeClaim[]> {
   const claims = await (await deployedCluster(context))?.list("/api/v1/persistentvolumeclaims");
   return claims?.filter((claim) => phaseOf(claim) === "Bound") ?? [];
 }
@@ -144,7 +145,7 @@ export function imageFindings(settings: Settings): readonly Finding[] {
       "give the node a larger disk, or move applications to another node (docs/runbooks/alerts.md#diskfillsup). Lower 'localPathGiB' only before the node is deployed",
     );
   });
-  return [...new Map(findings.toReversed().map((one) => [one.subject, one])).values()];
+  return [...new Map(findings.toReversed().map((finding) => [finding.subject, finding])).values()];
 }
 
 /** Warns of volumes that their datastore cannot hold, and of images that a node cannot. */

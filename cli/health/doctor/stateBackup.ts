@@ -67,18 +67,19 @@ export async function checkDestinations(
   if ("outcome" in settings) return { findings: [settings] };
   const { all, problems } = await destinationsOf(context, settings);
   const findings = await Promise.all(
-    all.map((one) =>
-      compareWith(context, one, updated).catch(
+    all.map((destination) =>
+      compareWith(context, destination, updated).catch(
         handle(
           unknown,
-          one.store.isBucket ? "check hybrid:backup" : "check 'remote' in backup.yaml",
+          destination.store.isBucket ? "check hybrid:backup" : "check 'remote' in backup.yaml",
         ),
       ),
     ),
   );
   const unchecked = problems.map((text) => unknown(stack, firstLines(text), "check hybrid:backup"));
   const [first] = all;
-  const isLocal = problems.length === 0 && all.every((one) => isOnThisMachine(one, directory));
+  const isLocal =
+    problems.length === 0 && all.every((destination) => isOnThisMachine(destination, directory));
   return {
     findings: [...findings, ...unchecked],
     ...(isLocal && first && { local: first.store.root }),

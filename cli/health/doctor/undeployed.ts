@@ -1,17 +1,18 @@
+import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import type { ObjectName } from "../../../config/model/features/plan";
-import { type Json, textAt } from "../../../config/base/json";
 import { UnavailableError } from "../../base/unavailableError";
+import { nameOf, namespaceOf } from "../../stack/cluster/objects";
 import type { CheckContext } from "../checks/check";
 
 /** Whether the state lacks an object, so that the next deployment creates it. An unreadable state lacks none. */
 export async function isUndeployed({ state }: CheckContext, wanted: ObjectName): Promise<boolean> {
-  const isWanted = (object: Json): boolean =>
-    textAt(object, "kind") === wanted.kind &&
-    textAt(object, "metadata", "namespace") === wanted.namespace &&
-    textAt(object, "metadata", "name") === wanted.name;
+  const isWanted = (object: KubernetesObject): boolean =>
+    object.kind === wanted.kind &&
+    namespaceOf(object) === wanted.namespace &&
+    nameOf(object) === wanted.name;
   try {
     const { deployment } = await state.overview();
-    return !deployment.resources.some(({ inputs = {} }) => isWanted(inputs as Json));
+    return !deployment.resources.some(({ inputs = {} }) => isWanted(inputs));
   } catch (error) {
     if (error instanceof UnavailableError) return false;
     throw error;

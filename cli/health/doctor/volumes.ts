@@ -1,4 +1,5 @@
-import { type JsonObject } from "../../../config/base/json";
+import type { JsonObject } from "../../../config/base/json";
+import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../config/base/messageOf";
 import { csiGuestId, proxmoxHosts } from "../../../config/model/nodes/proxmoxHosts";
 import { hasAccountAt, topologyOf } from "../../../config/model/nodes/topology";
@@ -39,7 +40,7 @@ async function listed(context: CheckContext, resource: string): Promise<readonly
 }
 
 /** All PersistentVolumes; none without a cluster. @throws UnavailableError if the API does not respond */
-export const persistentVolumes = (context: CheckContext): Promise<readonly JsonObject[]> =>
+export const persistentVolumes = (context: CheckContext): Promise<readonly PersistentVolume[]> =>
   listed(context, "persistentvolumes");
 
 async function disksAt(context: CheckContext, vendor: Vendor): Promise<readonly DriverDisk[]> {
@@ -130,7 +131,7 @@ export const reservedGuest: Check = {
 export const orphanedDisks: Check = {
   name: "volumes",
   run: async (context) => {
-    const cluster = {
+    const cluster: ClusterVolumes = {
       volumes: await persistentVolumes(context),
       claims: await listed(context, "persistentvolumeclaims"),
     };

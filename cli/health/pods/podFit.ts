@@ -1,4 +1,10 @@
-import { type Json, objectAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import type {
+  Node,
+  PersistentVolume,
+  Pod,
+  Selector,
+} from "../../../config/base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import { sum } from "../../../config/base/sum";
 import { parseQuantity } from "../../../config/base/quantity";
 import { podRequest } from "../../../policies/read/capacity";
@@ -11,64 +17,60 @@ import {
 } from "../../../config/base/scheduling";
 import { claimNamesOf, namespaceOf, phaseOf } from "../../stack/cluster/objects";
 
-const labelsOf = (object: Json): Readonly<Record<string, string>> =>
-  objectAt(object, "metadata", "labels") as Readonly<Record<string, string>>;
-
 /** Whether a label selector matches an object. */
-export const selects = (selector: Json | undefined, object: Json): boolean =>
-  selector !== undefined &&
-  Object.entries(objectAt(selector, "matchLabels")).every(
-    ([key, value]) => labelsOf(object)[key] === value,
-  ) &&
-  objectsAt(selector, "matchExpressions").every((one) => meets(labelsOf(object), one));
+export function selects(selector: Selector | undefined, object: KubernetesObject): boolean {
+  if (selector === undefined) return false;
+  const labels = object.metadata?.labels ?? {};
+  const { matchLabels, matchExpressions } = { ...selector };
+  return (
+    Object.entries(matchLabels ?? {}).every(([key, value]) => labels[key] === value) &&
+    (matchExpressions ?? []).every((requirement) => meets(labels, requirement))
+  );
+}
+
+/** Whether a pod mounts the claim of a PersistentVolume. */
+export function mountsVolume(pod: Pod, volume: PersistentVolume): boolean {
+  const claim = volume.spec?.claimRef;
+  return claim?.namespace === namespaceOf(pod) && claimNamesOf(pod).includes(claim.name ?? "");
+}
 
 /** The node affinities of a pod's volumes, each as the spec of a pod. */
-function volumeConstraints(pod: Json, volumes: readonly Json[]): readonly Json[] {
-  const claims = claimNamesOf(pod);
-  return volumes.flatMap((volume) => {
-    const claim = objectAt(volume, "spec", "claimRef");
-    const affinity = valueAt(volume, "spec", "nodeAffinity", "required");
-    const isUsed =
-      phaseOf(volume) === "Bound" &&
-      claim["namespace"] === namespaceOf(pod) &&
-      claims.includes(textAt(claim, "name"));
-    return isUsed && affinity !== undefined
-      ? [{ affinity: { nodeAffinity: { [required]: affinity } } }]
-      : [];
-  });
+function volumeConstraints(pod: Pod, volumes: readonly PersistentVolume[]): readonly Pod["spec"][] {
+  return volumes
+    .filter((volume) => phaseOf(volume) === "Bound" && mountsVolume(pod, volume))
+    .flatMap((volume) => volume.spec?.nodeAffinity?.required ?? [])
+    .map((affinity) => ({ affinity: { nodeAffinity: { [required]: affinity } } }));
+}
+
+function violatesAntiAffinity(pod: Pod, neighbors: readonly Pod[]): boolean {
+  const terms = pod.spec?.affinity?.podAntiAffinity?.[required] ?? [];
+  return neighbors
+    .filter((neighbor) => namespaceOf(neighbor) === namespaceOf(pod))
+    .some((neighbor) => terms.some(({ labelSelector }) => selects(labelSelector, neighbor)));
 }
 
 /** Whether selectors, taints, volumes and the pods of a node allow a pod there. */
 export function mayRunOn(
-  pod: Json,
-  node: Json,
-  neighbors: readonly Json[],
-  volumes: readonly Json[],
+  pod: Pod,
+  node: Node,
+  neighbors: readonly Pod[],
+  volumes: readonly PersistentVolume[],
 ): boolean {
-  const spec = { ...objectAt(pod, "spec"), nodeName: null };
+  if (violatesAntiAffinity(pod, neighbors)) return false;
+  const spec = { ...pod.spec, nodeName: null };
   const tolerated = toleratedNodes(spec, [schedulerView(node)]);
-  const violatesAntiAffinity = objectsAt(spec, "affinity", "podAntiAffinity", required).some(
-    (term) =>
-      neighbors.some(
-        (other) => namespaceOf(other) === namespaceOf(pod) && selects(term["labelSelector"], other),
-      ),
-  );
-  return (
-    !violatesAntiAffinity &&
-    [spec, ...volumeConstraints(pod, volumes)].every(
-      (one) => eligibleNodes(one, tolerated).length > 0,
-    )
+  return [spec, ...volumeConstraints(pod, volumes)].every(
+    (constraint) => eligibleNodes(constraint, tolerated).length > 0,
   );
 }
 
 /** The effective request of a pod for one resource. */
-export const requestOf = (pod: Json, resource: string): number =>
-  podRequest(valueAt(pod, "spec"), resource);
+export const requestOf = (pod: Pod, resource: string): number => podRequest(pod.spec, resource);
 
 /** The resources for which a pod's request exceeds the free capacity of a node. */
-export const shortages = (pod: Json, node: Json, neighbors: readonly Json[]): readonly string[] =>
-  ["cpu", "memory", "pods"].filter(
-    (resource) =>
-      sum([pod, ...neighbors].map((one) => requestOf(one, resource))) >
-      (parseQuantity(textAt(node, "status", "allocatable", resource)) ?? 0),
-  );
+export const shortages = (pod: Pod, node: Node, neighbors: readonly Pod[]): readonly string[] =>
+  ["cpu", "memory", "pods"].filter((resource) => {
+    const requested = sum([pod, ...neighbors].map((resident) => requestOf(resident, resource)));
+    const allocatable = parseQuantity(node.status?.allocatable?.[resource] ?? "") ?? 0;
+    return requested > allocatable;
+  });

@@ -1,7 +1,14 @@
 import { charts } from "../../../catalog";
 import type { Connection } from "../../../components/kubernetes/connection";
 import { containerStatuses } from "../../../components/kubernetes/imagePulls";
-import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { objectsAt } from "../../../config/base/json";
+import type {
+  ContainerStatus,
+  Event,
+  Pod,
+  Secret,
+} from "../../../config/base/kubernetes/kinds/builtIn";
+import type { Condition } from "../../../config/base/kubernetes/kinds/live";
 import { nameOf, namespaceOf, qualifiedName, uidOf } from "../../stack/cluster/objects";
 import { safeLogLine, safeMessage, secretForms, tellingLines } from "./podText";
 
@@ -15,7 +22,7 @@ export interface ClusterReader extends Pick<Connection, "ask" | "askText"> {
 
 /** Why a pod is not ready. */
 export interface PodProblem {
-  readonly pod: Json;
+  readonly pod: Pod;
   /** Stays the same while the kubelet repeats its attempts. */
   readonly kind: string;
   readonly text: string;
@@ -24,40 +31,43 @@ export interface PodProblem {
   readonly log?: { readonly container: string; readonly previous: string };
 }
 
-export const reasonOf = (state: Json | undefined): string =>
-  [textAt(state, "reason"), textAt(state, "message")].filter(Boolean).join(": ");
+/** The state of a container, a condition or an event. */
+type Explained = Pick<Condition, "reason" | "message">;
+
+export const reasonOf = (state: Explained | undefined): string =>
+  [state?.reason, state?.message].filter(Boolean).join(": ");
 
 /** Whether the reason for which a container waits names no fault of its own. */
 export const isOrdinaryWait = (reason: string): boolean =>
   ["", "ContainerCreating", "PodInitializing", "CrashLoopBackOff"].includes(reason);
 
-function containerProblem(status: Json): Omit<PodProblem, "pod"> | undefined {
-  const container = textAt(status, "name");
-  const [waiting, ended] = ["waiting", "terminated"].map((key) => valueAt(status, "state", key));
-  const reason = textAt(waiting, "reason");
-  if (valueAt(status, "ready") === true) return undefined;
+function containerProblem(status: ContainerStatus): Omit<PodProblem, "pod"> | undefined {
+  const container = status.name ?? "";
+  const { waiting, terminated: ended } = status.state ?? {};
+  const reason = waiting?.reason ?? "";
+  if (status.ready) return undefined;
   if (!isOrdinaryWait(reason)) {
     const kind = reason.replace("ImagePullBackOff", "ErrImagePull");
     return { kind, text: `container ${container}: ${reasonOf(waiting)}` };
   }
-  const end = ended ?? valueAt(status, "lastState", "terminated");
-  if (end !== undefined) {
+  const end = ended ?? status.lastState?.terminated;
+  if (end) {
     // The message of a termination can be a part of the log.
-    const how = `exit code ${numberAt(end, "exitCode")} (${textAt(end, "reason")})`;
+    const how = `exit code ${end.exitCode ?? 0} (${end.reason ?? ""})`;
     const text = `container ${container}: ${reason || "ended"}, ${how}`;
     return { kind: how, text, log: { container, previous: String(ended === undefined) } };
   }
-  if (waiting !== undefined) return undefined;
+  if (waiting) return undefined;
   const text = `container ${container}: runs, but is not ready`;
   return { kind: "running", text, mayPass: true, log: { container, previous: "false" } };
 }
 
 /** @param pod one that is not ready */
-export function problemOf(pod: Json): PodProblem {
+export function problemOf(pod: Pod): PodProblem {
   const problems = containerStatuses(pod).flatMap((status) => containerProblem(status) ?? []);
   const problem = problems.find(({ mayPass }) => !mayPass) ?? problems[0];
   if (problem !== undefined) return { pod, ...problem };
-  const unscheduled = objectsAt(pod, "status", "conditions").find(
+  const unscheduled = pod.status?.conditions?.find(
     ({ type, status }) => type === "PodScheduled" && status === "False",
   );
   const text = reasonOf(unscheduled) || "its containers have not started";
@@ -68,7 +78,7 @@ export function problemOf(pod: Json): PodProblem {
 export async function listSecrets(
   api: ClusterReader,
   scope = "",
-): Promise<readonly Json[] | undefined> {
+): Promise<readonly Secret[] | undefined> {
   const query = { fieldSelector: "type!=helm.sh/release.v1" };
   const path = `/api/v1${scope}/secrets`;
   const list = await api.ask({ method: "GET", path, query }).catch(() => undefined);
@@ -85,11 +95,12 @@ export async function secretsIn(
 }
 
 /** Such as a volume that cannot be mounted, which no status shows. */
-async function lastWarning(api: ClusterReader, pod: Json): Promise<string> {
+async function lastWarning(api: ClusterReader, pod: Pod): Promise<string> {
   const path = `/api/v1/namespaces/${namespaceOf(pod)}/events`;
   const fieldSelector = `type=Warning,involvedObject.uid=${uidOf(pod)}`;
   const list = await api.ask({ method: "GET", path, query: { fieldSelector } }).catch(() => null);
-  return reasonOf(objectsAt(list, "items").at(-1));
+  const warnings: readonly Event[] = objectsAt(list, "items");
+  return reasonOf(warnings.at(-1));
 }
 
 /** Enough for a stack trace. */
@@ -110,9 +121,9 @@ export async function lastLines(
 }
 
 /** Whether a pod has secrets that are in no Secret. */
-export const hasUnknownSecrets = (pod: Json): boolean =>
+export const hasUnknownSecrets = (pod: Pod): boolean =>
   namespaceOf(pod) === charts.openbao.namespace ||
-  objectsAt(pod, "spec", "volumes").some((volume) => "csi" in volume);
+  (pod.spec?.volumes ?? []).some((volume) => "csi" in volume);
 
 /** The reason and the end of the log. The output of a CI job is kept and shared, so it gets no log. */
 export async function podReport(api: ClusterReader, problem: PodProblem): Promise<string> {

@@ -1,4 +1,5 @@
-import { type Json, objectAt, templateText } from "../../../config/base/json";
+import { templateText } from "../../../config/base/json";
+import type { Secret } from "../../../config/base/kubernetes/kinds/builtIn";
 import { printable, withoutControls } from "../../base/terminal/printable";
 import { maskedSecret } from "../../../config/base/pulumi/engineValues";
 
@@ -22,9 +23,9 @@ const partsOf = (line: string): readonly string[] =>
   credentials.flatMap((pattern) => [...line.matchAll(pattern)].map(([, part = ""]) => part));
 
 /** The texts by which a log can reveal the values of Secrets, the longest first. */
-export function secretForms(secrets: readonly Json[]): readonly string[] {
+export function secretForms(secrets: readonly Secret[]): readonly string[] {
   const forms = secrets
-    .flatMap((secret) => Object.entries(objectAt(secret, "data")))
+    .flatMap((secret) => Object.entries(secret.data ?? {}))
     .flatMap(([key, encoded]) => {
       const value = Buffer.from(templateText(encoded), "base64").toString();
       // Secrets also hold ports and user names.

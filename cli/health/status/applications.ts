@@ -1,3 +1,4 @@
+import type { CronJob, Job, PodTemplate } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { App, ResolvedApp } from "../../../config/model/apps/app";
 import { type CopyMark, copyMarkOf, unfinishedJob } from "../../../config/deployed/apps/copyMark";
 import { externalProxy, isExternal, podLabelsOf } from "../../../config/model/apps/external";
@@ -9,7 +10,6 @@ import {
 } from "../../../config/model/apps/stopped";
 import { keptRelease } from "../../../config/model/images/updatePath";
 import { imageVersion, versionOf } from "../../../config/model/images/version";
-import { type Json, textAt, valueAt } from "../../../config/base/json";
 import { isHomeOnly } from "../../../config/model/network/homeAccess";
 import { entryOf } from "../../../config/model/apps/readyMadeSettings";
 import { knativeServiceName, scalesToZero } from "../../../config/model/apps/scaleToZero";
@@ -23,8 +23,9 @@ import {
   nameOf,
   namespaceOf,
   newestBy,
+  nodeNameOf,
 } from "../../stack/cluster/objects";
-import { hourSeconds, lastWarning, recreate, type StatusContext, up } from "./context";
+import { hourSeconds, lastWarningText, recreate, type StatusContext, up } from "./context";
 import { hostnamesIn, routeProblems, urlsOf, visitProblems } from "./hostnames";
 import { imageCause } from "./imageCause";
 import { databaseProblems, networkProblems, storageProblems } from "./needs";
@@ -32,7 +33,7 @@ import { type Cause, firstCause } from "./placementCause";
 import { podCause } from "./podCause";
 import type { Problem, ServiceStatus, State } from "./report";
 import type { ListName } from "./snapshot";
-import { healthOf, imageIn, imageOf, type Workload } from "./workloads";
+import { healthOf, imageIn, imageOf, templateOf, type Workload } from "./workloads";
 
 /** What runs of an application, before its pods are judged. */
 interface Found {
@@ -44,11 +45,15 @@ interface Found {
   readonly atRest: State;
 }
 
-const named = ({ cluster }: StatusContext, app: App, list: ListName, name = app.name) =>
-  findNamed(cluster.in(app.name, list), name);
+const named = <List extends ListName>(
+  { cluster }: StatusContext,
+  app: App,
+  list: List,
+  name = app.name,
+) => findNamed(cluster.in(app.name, list), name);
 
-const templateImage = ({ name }: App, owner: Json | undefined): string =>
-  imageIn(valueAt(owner, "spec", "template", "spec"), name);
+const jobTemplateOf = (cronJob: CronJob | undefined): PodTemplate | undefined =>
+  cronJob?.spec?.jobTemplate?.spec?.template;
 
 function absent(context: StatusContext, kind: string): Found {
   const cause = `it is in the stack file, but the cluster has no ${kind} for it`;
@@ -71,11 +76,10 @@ function unfinished({ name }: App, mark?: CopyMark): Problem {
 /** `hybrid app restore` stops an application, and suspends its backups. */
 function unfinishedRestore(context: StatusContext, app: App): Problem | undefined {
   const isMarked = (["deployments", "cronJobs"] as const).some((list) =>
-    textAt(named(context, app, list), "metadata", "annotations", restoringAnnotation),
+    annotationOf(named(context, app, list), restoringAnnotation),
   );
-  if (valueAt(named(context, app, "cronJobs", "backup"), "spec", "suspend") !== true && !isMarked)
-    return undefined;
-  return unfinished(app);
+  const isBackupSuspended = named(context, app, "cronJobs", "backup")?.spec?.suspend === true;
+  return isMarked || isBackupSuspended ? unfinished(app) : undefined;
 }
 
 function scaleProblem(
@@ -104,9 +108,9 @@ function findServer(context: StatusContext, app: App, all: readonly Workload[]):
   const own = all.find(({ kind, name }) => kind === "Deployment" && name === app.name);
   if (own === undefined) return absent(context, "Deployment");
   return {
-    workloads: [own, ...all.filter((one) => one !== own)],
+    workloads: [own, ...all.filter((workload) => workload !== own)],
     problems: [scaleProblem(context, app, own) ?? []].flat(),
-    image: templateImage(app, own.object),
+    image: imageIn(templateOf(own), app.name),
     atRest: "stopped",
   };
 }
@@ -117,18 +121,19 @@ function findSleeping(context: StatusContext, app: App, all: readonly Workload[]
   if (service === undefined && context.cluster.unread.knativeServices === undefined)
     return absent(context, "Knative Service");
   const workloads = all.filter(({ wanted }) => wanted > 0);
-  const image = templateImage(app, service);
+  const image = imageIn(service?.spec?.template, app.name);
   const found = { workloads, problems: [], image, atRest: "idle" } as const;
   const ready = conditionOf(service, "Ready");
   const isExplained = healthOf(context, workloads).problems.length > 0;
   const isStuck =
-    textAt(ready, "status") === "Unknown" &&
-    context.cluster.secondsSince(textAt(ready, "lastTransitionTime")) > hourSeconds;
-  if ((textAt(ready, "status") !== "False" && !isStuck) || isExplained) return found;
+    ready?.status === "Unknown" &&
+    context.cluster.secondsSince(ready.lastTransitionTime) > hourSeconds;
+  const hasFailed = ready?.status === "False" || isStuck;
+  if (!hasFailed || isExplained) return found;
   const detail =
-    textAt(conditionOf(service, "ConfigurationsReady"), "message") || textAt(ready, "message");
+    [conditionOf(service, "ConfigurationsReady")?.message, ready.message].find(Boolean) ?? "";
   // An earlier revision keeps serving.
-  const state = textAt(service, "status", "latestReadyRevisionName") === "" ? "down" : "degraded";
+  const state = service?.status?.latestReadyRevisionName ? "degraded" : "down";
   const next = `kubectl -n ${app.name} describe services.serving.knative.dev ${name}`;
   const cause = detail.includes("Unable to fetch image")
     ? imageCause(context, image, detail)
@@ -139,9 +144,7 @@ function findSleeping(context: StatusContext, app: App, all: readonly Workload[]
 /** The fault of the run in progress, or else the failure of the last one. */
 function runProblem(context: StatusContext, app: App): Problem | undefined {
   const { cluster } = context;
-  const jobs = cluster
-    .in(app.name, "jobs")
-    .filter((job) => textAt(controllerOf(job), "name") === app.name);
+  const jobs = cluster.in(app.name, "jobs").filter((job) => controllerOf(job)?.name === app.name);
   const last = newestBy(jobs, createdAt);
   if (last === undefined || conditionOf(last, "Complete") !== undefined) return undefined;
   const common = { kind: "job", state: "down", namespace: app.name } as const;
@@ -149,19 +152,19 @@ function runProblem(context: StatusContext, app: App): Problem | undefined {
   if (failure !== undefined) {
     const cause = `its last run, of ${createdAt(last)}, has failed`;
     const next = `during its next run: hybrid app logs ${app.name}`;
-    return { ...common, cause, detail: textAt(failure, "message"), next };
+    return { ...common, cause, detail: failure.message, next };
   }
   const cause = jobCause(context, last);
   return cause && { ...cause, ...common };
 }
 
 /** Why the pod of an unfinished Job does not run. */
-export function jobCause(context: StatusContext, job: Json): Cause | undefined {
+export function jobCause(context: StatusContext, job: Job): Cause | undefined {
   const { cluster } = context;
   const pods = cluster
     .in(namespaceOf(job), "pods")
-    .filter((pod) => textAt(controllerOf(pod), "name") === nameOf(job));
-  const detail = textAt(lastWarning(cluster, job, ["FailedCreate"]), "message");
+    .filter((pod) => (controllerOf(pod)?.name ?? "") === nameOf(job));
+  const detail = lastWarningText(cluster, job, ["FailedCreate"]);
   if (pods.length === 0 && detail !== "") {
     const next = `kubectl -n ${namespaceOf(job)} describe job ${nameOf(job)}`;
     return { kind: "job", cause: "Kubernetes refuses the pod of its run", detail, next };
@@ -175,7 +178,7 @@ function findJob(context: StatusContext, app: App): Found {
   if (cronJob === undefined) return absent(context, "CronJob");
   const suspend = isStopped(app);
   const next = recreate(context);
-  const isSuspended = valueAt(cronJob, "spec", "suspend") === true;
+  const isSuspended = cronJob.spec?.suspend === true;
   const problemOf = (): Problem | undefined => {
     if (suspend) return isSuspended ? undefined : stillRuns(next);
     if (!isSuspended) return runProblem(context, app);
@@ -185,19 +188,19 @@ function findJob(context: StatusContext, app: App): Found {
   return {
     workloads: [],
     problems: [problemOf() ?? []].flat(),
-    image: templateImage(app, valueAt(cronJob, "spec", "jobTemplate")),
+    image: imageIn(jobTemplateOf(cronJob), app.name),
     atRest: suspend ? "stopped" : "scheduled",
   };
 }
 
 function findExternal(context: StatusContext, app: App, all: readonly Workload[]): Found {
   const { cluster } = context;
-  if (!cluster.lists.namespaces.some((one) => nameOf(one) === app.name))
+  if (findNamed(cluster.lists.namespaces, app.name) === undefined)
     return absent(context, "namespace");
   const own = all.filter(({ name }) => name !== externalProxy.name);
-  const serves = ({ object }: Workload): boolean =>
+  const serves = (workload: Workload): boolean =>
     Object.entries(podLabelsOf(app)).every(
-      ([key, value]) => labelOf(valueAt(object, "spec", "template"), key) === value,
+      ([key, value]) => labelOf(templateOf(workload), key) === value,
     );
   const serving = own.filter(serves);
   const workloads = [...new Set([...serving, ...all])];
@@ -254,9 +257,7 @@ function urlsOfApp({ settings }: StatusContext, app: App, main?: Workload): read
   const pages = app.port === undefined ? [] : urlsOf(app.hostnames).concat(app.lanUrl ?? []);
   if (pages.length > 0) return pages;
   const nodes = lanNodesOf(settings, app);
-  const running = nodes.filter(({ name }) =>
-    main?.pods.some((pod) => textAt(pod, "spec", "nodeName") === name),
-  );
+  const running = nodes.filter(({ name }) => main?.pods.some((pod) => nodeNameOf(pod) === name));
   return lanPagesOf(app, running.length > 0 ? running : nodes);
 }
 
@@ -311,12 +312,13 @@ export function judgeNamespace(
   workloads: readonly Workload[],
 ): ServiceStatus {
   const { cluster } = context;
-  const main = workloads.find((one) => one.name === name) ?? workloads[0];
+  const main = workloads.find((workload) => workload.name === name) ?? workloads[0];
   const [cronJob] = cluster.in(name, "cronJobs");
-  const ofJob = valueAt(cronJob, "spec", "jobTemplate", "spec", "template", "spec");
+
   const hostnames = hostnamesIn(context, name);
   const sleeps = cluster.in(name, "knativeServices").length > 0;
-  const atRest = sleeps ? "idle" : main === undefined ? "scheduled" : "stopped";
+  const withoutKnative = main === undefined ? "scheduled" : "stopped";
+  const atRest = sleeps ? "idle" : withoutKnative;
   // As an application in TypeScript has them.
   const isApp =
     main?.kind === "Deployment" &&
@@ -328,7 +330,7 @@ export function judgeNamespace(
   return {
     name,
     source,
-    version: versionOfImage(main ? imageOf(cluster, main) : imageIn(ofJob)),
+    version: versionOfImage(main ? imageOf(cluster, main) : imageIn(jobTemplateOf(cronJob))),
     urls: urlsOf(hostnames),
     ...healthOf(
       own,

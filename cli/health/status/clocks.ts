@@ -1,11 +1,11 @@
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, type JsonObject, objectAt, textAt } from "../../../config/base/json";
+import type { Lease, Node } from "../../../config/base/kubernetes/kinds/builtIn";
 import { findNamed, labelOf, nameOf } from "../../stack/cluster/objects";
 
 /** A kubelet and an API server renew their Lease every 10 seconds, and a node is ready for 50 more. */
 export const leaseSeconds = 90;
 
-export const renewalOf = (lease: Json | undefined): string => textAt(lease, "spec", "renewTime");
+export const renewalOf = (lease: Lease | undefined): string => lease?.spec?.renewTime ?? "";
 
 /** What is known about the time at which the lists were read. */
 export interface Timing {
@@ -15,12 +15,16 @@ export interface Timing {
   readonly seconds?: number;
 }
 
-type Lists = Readonly<Record<"nodes" | "heartbeats" | "systemLeases", readonly JsonObject[]>>;
+interface Lists {
+  readonly nodes: readonly Node[];
+  readonly heartbeats: readonly Lease[];
+  readonly systemLeases: readonly Lease[];
+}
 
 /** Compares the clocks of this machine, the API server and the nodes by their Leases. */
 export class Clocks {
   /** The Leases that the API servers write about themselves. */
-  public readonly serverLeases: readonly JsonObject[];
+  public readonly serverLeases: readonly Lease[];
   /** How long the cluster has stored nothing; undefined if it does. */
   public readonly frozenSeconds: number | undefined;
 
@@ -42,9 +46,9 @@ export class Clocks {
     return this.#isReady(node) && Math.abs(skew) > leaseSeconds ? skew : 0;
   }
 
-  /** Infinite for an empty timestamp. @param node whose clock has written it; by default the API server */
-  public secondsSince(timestamp: string, node?: string): number {
-    if (timestamp === "") return Infinity;
+  /** Infinite without a timestamp. @param node whose clock has written it; by default the API server */
+  public secondsSince(timestamp: string | undefined, node?: string): number {
+    if (!timestamp) return Infinity;
     return this.#localSecondsSince(timestamp) + this.#aheadSeconds(node);
   }
 
@@ -84,9 +88,7 @@ export class Clocks {
   #controlPlane(): string {
     const label = "node-role.kubernetes.io/control-plane";
     return nameOf(
-      this.lists.nodes.find(
-        (node) => isReady(node) && label in objectAt(node, "metadata", "labels"),
-      ),
+      this.lists.nodes.find((node) => isReady(node) && label in (node.metadata?.labels ?? {})),
     );
   }
 }

@@ -1,7 +1,8 @@
+import type { Event } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import type { App } from "../../../config/model/apps/app";
-import { type Json, type JsonObject, textAt } from "../../../config/base/json";
 import { ageText } from "../../base/terminal/amounts";
-import { namespaceOf, uidOf } from "../../stack/cluster/objects";
+import { namespaceOf, newestBy, uidOf } from "../../stack/cluster/objects";
 import type { Wanted } from "../../stack/wantedSettings";
 import type { Problem, State } from "./report";
 import type { Snapshot } from "./snapshot";
@@ -17,8 +18,8 @@ export interface StatusContext extends Wanted {
 export const up = ({ stack }: Wanted): string => `hybrid up --stack ${stack}`;
 
 /** Where the owner changes what is judged, and deploys it. */
-export const entryOr = (context: StatusContext, other: string): string =>
-  context.entry ? `hybrid:${context.entry.path}, then ${up(context)}` : other;
+export const entryOr = (context: StatusContext, fallback: string): string =>
+  context.entry ? `hybrid:${context.entry.path}, then ${up(context)}` : fallback;
 
 /** `hybrid up` compares the stack file with the state, so it does not undo a change in the cluster. */
 export const deployOr = (wanted: Wanted, command: string): string =>
@@ -30,33 +31,41 @@ export const recreate = (wanted: Wanted): string => `${up(wanted)} --refresh`;
 /** How long a controller may take, and how long a maintenance or a copy of data. */
 export const [hourSeconds, daySeconds] = [3_600, 86_400];
 
-/** A wait becomes a failure. @param since empty if the cluster has no time for it */
+/** A wait becomes a failure. @param since absent or empty if the cluster has no time for it */
 export function limited(
   cluster: Snapshot,
   wait: Problem,
-  since: string,
+  since: string | undefined,
   state: State,
   limitSeconds: number = hourSeconds,
 ): Problem {
   const age = cluster.secondsSince(since);
-  if (since === "" || age <= limitSeconds) return wait;
+  if (!since || age <= limitSeconds) return wait;
   return { ...wait, state, cause: `${wait.cause}; this began ${ageText(age)}`, isOverdue: true };
 }
 
-export const timeOf = (event: Json): string =>
-  textAt(event, "series", "lastObservedTime") ||
-  textAt(event, "lastTimestamp") ||
-  textAt(event, "eventTime");
+export const timeOf = (event: Event): string =>
+  event.series?.lastObservedTime ?? event.lastTimestamp ?? event.eventTime ?? "";
+
+export const isAbout = (event: Event, object: KubernetesObject): boolean =>
+  (event.involvedObject?.uid ?? "") === uidOf(object);
 
 /** The newest warning about an object. @param reasons default: all */
-export const lastWarning = (
+export function lastWarning(
   cluster: Snapshot,
-  object: Json,
+  object: KubernetesObject,
   reasons?: readonly string[],
-): JsonObject | undefined =>
-  cluster
+): Event | undefined {
+  const warnings = cluster
     .in(namespaceOf(object) || "default", "warnings")
-    .filter((event) => textAt(event, "involvedObject", "uid") === uidOf(object))
-    .filter((event) => reasons?.includes(textAt(event, "reason")) ?? true)
-    .toSorted((one, other) => timeOf(one).localeCompare(timeOf(other)))
-    .at(-1);
+    .filter((event) => isAbout(event, object))
+    .filter((event) => reasons?.includes(event.reason ?? "") ?? true);
+  return newestBy(warnings, timeOf);
+}
+
+/** The message of the newest warning about an object; empty without one. */
+export const lastWarningText = (
+  cluster: Snapshot,
+  object: KubernetesObject,
+  reasons?: readonly string[],
+): string => lastWarning(cluster, object, reasons)?.message ?? "";

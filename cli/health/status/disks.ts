@@ -1,6 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { charts } from "../../../catalog";
 import { isReady } from "../../../components/kubernetes/readiness";
+import type {
+  Node,
+  PersistentVolumeClaim,
+  Pod,
+} from "../../../config/base/kubernetes/kinds/builtIn";
 import { shareName } from "../../../config/model/storage/machineShares";
 import { type Exports, machineSharesOf } from "../../../config/model/apps/shares";
 import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
@@ -38,6 +43,9 @@ export const shareOf = ({ usedBytes, sizeBytes }: DiskUse): number => usedBytes 
 
 export const isFull = (disk: DiskUse): boolean => shareOf(disk) > 0.99;
 
+const keyOf = ({ namespace = "", name }: DiskUse): string => `${namespace}/${name}`;
+
+/** @param stats of a file system, as in the kubelet's summary */
 function useOf(stats: Json | undefined, name: string, namespace?: string): readonly DiskUse[] {
   const usedBytes = numberAt(stats, "usedBytes");
   const sizeBytes = usedBytes + numberAt(stats, "availableBytes");
@@ -47,12 +55,12 @@ function useOf(stats: Json | undefined, name: string, namespace?: string): reado
 /** Asks the kubelet of each ready node, which needs the right `nodes/proxy`. One that does not answer is left out. */
 export async function readDisks(
   api: Pick<ClusterReader, "ask" | "impatient">,
-  nodes: readonly Json[],
-  claims: readonly Json[] = [],
+  nodes: readonly Node[],
+  claims: readonly PersistentVolumeClaim[] = [],
 ): Promise<readonly DiskUse[]> {
   const onMachines = new Set(
     claims
-      .filter((one) => textAt(one, "spec", "storageClassName") === machineStorageClass)
+      .filter((claim) => claim.spec?.storageClassName === machineStorageClass)
       .map(qualifiedName),
   );
   const ofNode = async (name: string): Promise<readonly DiskUse[]> => {
@@ -63,25 +71,23 @@ export async function readDisks(
     ]);
     const volumes = objectsAt(summary, "pods")
       .flatMap((pod) => objectsAt(pod, "volume"))
-      .filter((one) => "pvcRef" in one)
-      .flatMap((one) =>
-        useOf(one, textAt(one, "pvcRef", "name"), textAt(one, "pvcRef", "namespace")),
+      .filter((stats) => "pvcRef" in stats)
+      .flatMap((stats) =>
+        useOf(stats, textAt(stats, "pvcRef", "name"), textAt(stats, "pvcRef", "namespace")),
       )
-      .map((one) =>
-        onMachines.has(`${one.namespace ?? ""}/${one.name}`) ? { ...one, machine: name } : one,
-      );
+      .map((disk) => (onMachines.has(keyOf(disk)) ? { ...disk, machine: name } : disk));
     return [...useOf(valueAt(summary, "node", "fs"), name), ...volumes];
   };
   const all = (await Promise.all(nodes.filter(isReady).map(nameOf).map(ofNode))).flat();
   // Several pods can mount one volume.
-  const byName = new Map(all.map((one) => [`${one.namespace ?? ""}/${one.name}`, one]));
-  return [...byName].toSorted(([a], [b]) => a.localeCompare(b)).map(([, one]) => one);
+  const byKey = new Map(all.map((disk) => [keyOf(disk), disk]));
+  return [...byKey.values()].toSorted((a, b) => keyOf(a).localeCompare(keyOf(b)));
 }
 
 /** Reads the last line of each pod that links a share. A share without an answer is left out. */
 export async function readShares(
   api: ClusterReader,
-  pods: readonly Json[],
+  pods: readonly Pod[],
   exports: Exports,
 ): Promise<readonly DiskUse[]> {
   const { namespace } = charts.localPath;
@@ -97,7 +103,7 @@ export async function readShares(
     ]);
     const [, used = 0, free = 0] = /(\d+) MiB used, (\d+) MiB free\n?$/.exec(log) ?? [];
     const stats = { usedBytes: Number(used) * 2 ** 20, availableBytes: Number(free) * 2 ** 20 };
-    return useOf(stats, name, namespace).map((one) => ({ ...one, share: shareName(share) }));
+    return useOf(stats, name, namespace).map((disk) => ({ ...disk, share: shareName(share) }));
   });
   return (await Promise.all(all)).flat();
 }
@@ -106,5 +112,5 @@ export async function readShares(
 export const withPartitions = (disks: readonly DiskUse[]): readonly DiskUse[] =>
   disks.filter(
     ({ machine }, index) =>
-      machine === undefined || disks.findIndex((one) => one.machine === machine) === index,
+      machine === undefined || disks.findIndex((disk) => disk.machine === machine) === index,
   );

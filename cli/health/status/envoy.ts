@@ -1,6 +1,6 @@
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, numberAt, objectsAt, textAt } from "../../../config/base/json";
-import { nameOf } from "../../stack/cluster/objects";
+import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
+import { nameOf, nodeNameOf } from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
 import type { StatusContext } from "./context";
 import { askNode } from "./disks";
@@ -8,12 +8,12 @@ import type { Report } from "./report";
 
 type Verdict = Partial<Pick<Report, "objects" | "notes">>;
 
-async function judgeEnvoy(api: ClusterReader, pod: Json, stack: string): Promise<Verdict> {
-  const ports = objectsAt(pod, "spec", "containers").flatMap((one) => objectsAt(one, "ports"));
-  const port = ports.find((one) => one["name"] === "envoy-metrics");
+async function judgeEnvoy(api: ClusterReader, pod: Pod, stack: string): Promise<Verdict> {
+  const ports = pod.spec?.containers?.flatMap((container) => container.ports ?? []);
+  const port = ports?.find(({ name }) => name === "envoy-metrics");
   if (port === undefined || !nameOf(pod).startsWith("cilium-envoy") || !isReady(pod)) return {};
-  const name = `Gateway on ${textAt(pod, "spec", "nodeName")}`;
-  const path = `/api/v1/namespaces/kube-system/pods/${nameOf(pod)}:${numberAt(port, "containerPort")}/proxy/metrics`;
+  const name = `Gateway on ${nodeNameOf(pod)}`;
+  const path = `/api/v1/namespaces/kube-system/pods/${nameOf(pod)}:${port.containerPort ?? 0}/proxy/metrics`;
   const next = `hybrid verify --stack ${stack} --only https`;
   const note = (text: string): Verdict => ({ notes: [{ name, kind: "route", text, next }] });
   const metrics = await askNode(api, path, { filter: "rds" }).catch(
@@ -36,6 +36,6 @@ export const askEnvoys = (api: ClusterReader, { cluster, stack }: StatusContext)
 
 export function withEnvoys(report: Report, verdicts: readonly Verdict[]): Report {
   const all = [report, ...verdicts];
-  const objects = all.flatMap((one) => one.objects ?? []);
-  return { ...report, objects, notes: all.flatMap((one) => one.notes ?? []) };
+  const objects = all.flatMap((verdict) => verdict.objects ?? []);
+  return { ...report, objects, notes: all.flatMap((verdict) => verdict.notes ?? []) };
 }

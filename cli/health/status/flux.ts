@@ -1,4 +1,3 @@
-import { textAt, valueAt } from "../../../config/base/json";
 import { conditionOf, nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
 import { limited } from "./context";
 import type { ObjectStatus, Problem } from "./report";
@@ -20,20 +19,19 @@ export const judgeFlux = (cluster: Snapshot): readonly ObjectStatus[] =>
   kinds.flatMap(([list, kind, failure]) =>
     cluster.lists[list].flatMap((object): readonly ObjectStatus[] => {
       const ready = conditionOf(object, "Ready");
-      const status = textAt(ready, "status");
-      if (["", "True"].includes(status) || valueAt(object, "spec", "suspend") === true) return [];
-      const isBusy = status === "Unknown";
+      if (!ready?.status || ready.status === "True" || object.spec?.suspend) return [];
+      const isBusy = ready.status === "Unknown";
       const waits =
-        isBusy || ["DependencyNotReady", "Progressing"].includes(textAt(ready, "reason"));
-      const since = waits ? textAt(ready, "lastTransitionTime") : "";
+        isBusy || ready.reason === "DependencyNotReady" || ready.reason === "Progressing";
+      const since = waits ? ready.lastTransitionTime : undefined;
       const wait = isBusy ? "Flux has not finished it" : "it waits for another object";
       const namespace = namespaceOf(object);
-      const group = textAt(object, "apiVersion").replace(/\/.*/, "");
+      const group = object.apiVersion?.split("/")[0] ?? "";
       const seen: Problem = {
         kind: "flux",
         state: waits ? "pending" : "down",
         cause: waits ? wait : failure,
-        detail: textAt(ready, "message"),
+        detail: ready.message,
         namespace,
         next: `kubectl -n ${namespace} describe ${kind.toLowerCase()}.${group} ${nameOf(object)}`,
       };

@@ -1,5 +1,5 @@
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, textAt } from "../../../config/base/json";
+import type { Certificate } from "../../../config/base/kubernetes/kinds/certManager";
 import { gatewayNamespace } from "../../../config/model/network/gatewayListeners";
 import { homeNamespace } from "../../../config/model/network/homeAccess";
 import { gatewayRecord } from "../../../config/model/cluster/hostnames";
@@ -14,7 +14,6 @@ import {
   qualifiedName,
 } from "../../stack/cluster/objects";
 import { certificateOf, isRenewalLate, issuanceMessage, namesOf } from "../verify/certificates";
-import { textsAt } from "../verify/hostnames";
 import { daySeconds, limited, recreate, type StatusContext } from "./context";
 import { wayInProblems } from "./needs";
 import { judgeNodes } from "./nodes";
@@ -23,7 +22,7 @@ import type { ObjectStatus, Problem, Subject } from "./report";
 /* Routes, certificates and DNS records, as the cluster sees them. `hybrid verify` tests them from outside. */
 
 export const hostnamesIn = ({ cluster }: StatusContext, namespace: string): readonly string[] => [
-  ...new Set(cluster.in(namespace, "routes").flatMap((one) => textsAt(one, "spec", "hostnames"))),
+  ...new Set(cluster.in(namespace, "routes").flatMap((route) => route.spec?.hostnames ?? [])),
 ];
 
 export const urlsOf = (hostnames: readonly string[]): readonly string[] =>
@@ -59,13 +58,13 @@ const lacksRecord =
 
 function certificateProblem(
   context: StatusContext,
-  certificate: Json,
+  certificate: Certificate,
   name: string,
   command: string,
 ): Problem | undefined {
   const { cluster } = context;
-  const end = textAt(certificate, "status", "notAfter");
-  const expired = end === "" ? 0 : cluster.secondsSince(end);
+  const end = certificate.status?.notAfter;
+  const expired = end ? cluster.secondsSince(end) : 0;
   const isLate = isRenewalLate(certificate, (time) => cluster.secondsSince(time));
   if (isReady(certificate) && expired <= 0 && !isLate) return undefined;
   const isPublic = namespaceOf(certificate) === gatewayNamespace;
@@ -103,8 +102,8 @@ function certificateProblem(
         next: recordStep(context, name),
       }
     : { ...seen, state: "pending", cause: `${subject} is not issued` };
-  const since = textAt(conditionOf(certificate, "Ready"), "lastTransitionTime");
-  return limited(cluster, wait, since || createdAt(certificate), "down");
+  const since = conditionOf(certificate, "Ready")?.lastTransitionTime ?? createdAt(certificate);
+  return limited(cluster, wait, since, "down");
 }
 
 function certificateProblems(
@@ -126,13 +125,20 @@ export function otherCertificates(
   rows: readonly Subject[],
 ): readonly ObjectStatus[] {
   const { cluster } = context;
-  const reported = new Set(rows.flatMap(({ problems }) => problems.map((one) => one.certificate)));
-  return cluster.lists.certificates.flatMap((one): readonly ObjectStatus[] => {
-    const [namespace, key] = [namespaceOf(one), qualifiedName(one)];
+  const reported = new Set(
+    rows.flatMap(({ problems }) => problems.map((problem) => problem.certificate)),
+  );
+  return cluster.lists.certificates.flatMap((certificate): readonly ObjectStatus[] => {
+    const [namespace, key] = [namespaceOf(certificate), qualifiedName(certificate)];
     const hasListener = [gatewayNamespace, homeNamespace].includes(namespace);
-    if (reported.has(key) || (!hasListener && !isReady(one))) return [];
-    const command = `kubectl -n ${namespace} describe certificate ${nameOf(one)}`;
-    const problem = certificateProblem(context, one, namesOf(one)[0] ?? key, command);
+    if (reported.has(key) || (!hasListener && !isReady(certificate))) return [];
+    const command = `kubectl -n ${namespace} describe certificate ${nameOf(certificate)}`;
+    const problem = certificateProblem(
+      context,
+      certificate,
+      namesOf(certificate)[0] ?? key,
+      command,
+    );
     const source = cluster.isOfTenant(namespace) ? "tenant" : "cluster";
     return problem
       ? [{ name: `Certificate ${key}`, source, state: problem.state, problems: [problem] }]
@@ -152,13 +158,16 @@ export function visitProblems(
     certificateProblems(context, hostnamesIn(context, namespace)).some(
       ({ state }) => state !== "degraded",
     );
-  return [...namespaces.flatMap((one) => wayInProblems(context, one, awaits(one))), ...pending];
+  return [
+    ...namespaces.flatMap((namespace) => wayInProblems(context, namespace, awaits(namespace))),
+    ...pending,
+  ];
 }
 
 /** Whether the Gateway has certificates, and all of them are issued. */
 export function hasCertificates({ cluster }: Pick<StatusContext, "cluster">): boolean {
   const all = cluster.lists.certificates.filter(
-    (one) => textAt(one, "spec", "issuerRef", "kind") === "ClusterIssuer",
+    (certificate) => certificate.spec?.issuerRef?.kind === "ClusterIssuer",
   );
   return all.length > 0 && all.every(isReady);
 }

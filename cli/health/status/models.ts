@@ -5,7 +5,7 @@ import {
   modelAnnotation,
 } from "../../../components/inference/names";
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, objectsAt, textAt } from "../../../config/base/json";
+import type { ContainerStatus, Job, Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../config/base/messageOf";
 import * as objects from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
@@ -24,8 +24,8 @@ export const noGpu = {
   next: `kubectl -n ${namespace} rollout restart deployment ${inferenceName} (docs/runbooks/alerts.md#modelserverwithoutgpu)`,
 } as const satisfies Problem;
 
-const containerOf = (pod?: Json): Json | undefined =>
-  objectsAt(pod, "status", "containerStatuses")[0];
+const containerOf = (pod: Pod | undefined): ContainerStatus | undefined =>
+  pod?.status?.containerStatuses?.[0];
 
 /** Why the server lacks a model. @param isAbsent false if its list is unknown */
 function problemOf(context: StatusContext, name: string, isAbsent: boolean): Problem | undefined {
@@ -34,21 +34,24 @@ function problemOf(context: StatusContext, name: string, isAbsent: boolean): Pro
     const cause = `the model ${name} ${text}`;
     return { kind: "job", state: "degraded", cause, next, detail, namespace };
   };
-  const isOwn = (one: Json): boolean => objects.annotationOf(one, modelAnnotation) === name;
+  const isOwn = (download: Job): boolean =>
+    objects.annotationOf(download, modelAnnotation) === name;
   const job = objects.newestBy(cluster.in(namespace, "jobs").filter(isOwn), objects.createdAt);
-  const end = textAt(job, "status", "completionTime");
+  const end = job?.status?.completionTime;
   if (!isAbsent && (!job || end)) return undefined;
   if (!job) return failed("has no download", recreate(context));
   const pull = `kubectl -n ${namespace} exec deploy/${inferenceName} -c ollama -- ollama pull ${name}`;
   if (end && cluster.secondsSince(end) > settlingSeconds) return failed("was deleted", pull);
   const pods = cluster.in(namespace, "pods").filter(objects.isActive);
-  const pod = pods.find((one) => objects.labelOf(one, "job-name") === objects.nameOf(job));
-  const at = (...path: readonly string[]): string => textAt(containerOf(pod), ...path);
-  const reason = at("state", "terminated", "message") || at("lastState", "terminated", "message");
-  const start = at("state", "running", "startedAt");
+  const pod = pods.find(
+    (candidate) => objects.labelOf(candidate, "job-name") === objects.nameOf(job),
+  );
+  const { state, lastState } = containerOf(pod) ?? {};
+  const reason = [state?.terminated?.message, lastState?.terminated?.message].find(Boolean);
+  const start = state?.running?.startedAt;
   const fix = `check its name, and 'version' and 'volumeGiB' of hybrid:inference, then ${up(context)}. The cluster tries again within 5 minutes`;
-  if (reason && !(start && cluster.secondsSince(start) > settlingSeconds))
-    return failed("cannot be downloaded", fix, reason.trim());
+  const hasRecovered = start && cluster.secondsSince(start) > settlingSeconds;
+  if (reason && !hasRecovered) return failed("cannot be downloaded", fix, reason.trim());
   const ofPod = jobCause(context, job);
   // A download waits for the server's node, and for room on it.
   if (ofPod && (!pod || objects.nodeNameOf(pod)))
@@ -70,7 +73,9 @@ export async function withModels(
   if (row === undefined) return report;
   const server = workloadsIn(cluster, namespace).find(({ name }) => name === inferenceName);
   // A pod of the lab has no container.
-  const pod = server?.pods.find((one) => isReady(one) && textAt(containerOf(one), "containerID"));
+  const pod = server?.pods.find(
+    (candidate) => isReady(candidate) && containerOf(candidate)?.containerID,
+  );
   const path = `/api/v1/namespaces/${namespace}/pods/${objects.nameOf(pod)}/log`;
   const query = { container: "ollama", sinceSeconds: "60" };
   let silence = `the server does not report them. Fix: ${up(context)}, then hybrid verify --only models`;
@@ -90,8 +95,10 @@ export async function withModels(
     problems.push(problem);
     return { name, state: problem.state === "pending" ? "downloading" : "failed" };
   });
-  const state = worstOf([row, ...problems].map((one) => one.state));
-  const platform = report.platform.map((one) => (one === row ? { ...row, state, problems } : one));
+  const state = worstOf([row, ...problems].map((judged) => judged.state));
+  const platform = report.platform.map((part) =>
+    part === row ? { ...row, state, problems } : part,
+  );
   const unread = [...report.unread, ...(pod && !gpus ? [`GPU and models: ${silence}`] : [])];
   return { ...report, platform, models, unread };
 }

@@ -1,6 +1,8 @@
+import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { HttpRoute } from "../../../config/base/kubernetes/kinds/gatewayApi";
+import type { Condition, KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import type { App } from "../../../config/model/apps/app";
 import { serviceOf } from "../../../config/model/apps/external";
-import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { portsOf, publishedPortsOf } from "../../../config/model/apps/ports";
 import {
   gatewayName,
@@ -31,7 +33,7 @@ import { healthOf, workloadsIn } from "./workloads";
 /** Whether an object is known to be absent. */
 const lacks = ({ cluster }: StatusContext, list: ListName, namespace: string, name: string) =>
   cluster.unread[list] === undefined &&
-  !cluster.in(namespace, list).some((one) => nameOf(one) === name);
+  !cluster.in(namespace, list).some((object) => nameOf(object) === name);
 
 const gone = (context: StatusContext, what: string, state: State = "down"): Problem => ({
   kind: "route",
@@ -40,30 +42,31 @@ const gone = (context: StatusContext, what: string, state: State = "down"): Prob
   next: recreate(context),
 });
 
-/** @param statuses each with conditions of the Gateway API. Cilium needs a moment for a new object */
+/** The status of an object of the Gateway API, of a listener, or of a route at one parent. */
+interface Acceptance {
+  readonly conditions?: readonly Condition[];
+}
+
 function refusals(
   { cluster, stack }: StatusContext,
   what: string,
-  object: Json,
-  statuses: readonly Json[] = [valueAt(object, "status") ?? null],
+  object: KubernetesObject | undefined,
+  statuses: readonly (Acceptance | undefined)[],
   state: State = "down",
 ): readonly Problem[] {
+  const isRefusal = ({ type, status }: Condition): boolean =>
+    (type === "Accepted" || type === "ResolvedRefs") && status === "False";
+  const isCurrent = ({ observedGeneration }: Condition): boolean =>
+    (observedGeneration ?? 0) === (object?.metadata?.generation ?? 0);
   return statuses
-    .flatMap((status) => objectsAt(status, "conditions"))
-    .filter(
-      (one) =>
-        ["Accepted", "ResolvedRefs"].includes(textAt(one, "type")) &&
-        one["status"] === "False" &&
-        numberAt(one, "observedGeneration") === numberAt(object, "metadata", "generation"),
-    )
-    .map((one) => ({
+    .flatMap((status) => status?.conditions ?? [])
+    .filter((condition) => isRefusal(condition) && isCurrent(condition))
+    .map(({ lastTransitionTime, message }) => ({
       kind: "route",
-      state:
-        cluster.secondsSince(textAt(one, "lastTransitionTime")) < settlingSeconds
-          ? "starting"
-          : state,
+      // Cilium needs a moment for a new object.
+      state: cluster.secondsSince(lastTransitionTime) < settlingSeconds ? "starting" : state,
       cause: `Cilium does not accept ${what}`,
-      detail: textAt(one, "message"),
+      detail: message ?? "",
       next: `hybrid verify --stack ${stack} --only https`,
     }));
 }
@@ -74,27 +77,38 @@ function gatewayProblems(context: StatusContext, listeners: readonly string[]): 
     return [gone(context, "the Gateway")];
   const gateway = findNamed(cluster.in(gatewayNamespace, "gateways"), gatewayName);
   if (gateway === undefined) return [];
-  const className = textAt(gateway, "spec", "gatewayClassName");
+  const className = gateway.spec?.gatewayClassName ?? "";
   if (lacks(context, "gatewayClasses", "", className)) {
     const next = deployOr(context, "helm -n kube-system rollback cilium <its last revision>");
     return [{ ...gone(context, "the GatewayClass of Cilium"), next }];
   }
-  const own = (key: string): readonly Json[] =>
-    objectsAt(gateway, key, "listeners").filter((one) => listeners.includes(textAt(one, "name")));
-  if (own("spec").length < listeners.length) return [gone(context, "its listener of the Gateway")];
-  const gatewayClass = findNamed(cluster.lists.gatewayClasses, className) ?? null;
+  const isOwn = ({ name }: { readonly name?: string }): boolean => listeners.includes(name ?? "");
+  const stated = gateway.spec?.listeners?.filter(isOwn) ?? [];
+  if (stated.length < listeners.length) return [gone(context, "its listener of the Gateway")];
+  const listenerStatuses = gateway.status?.listeners?.filter(isOwn) ?? [];
+  const gatewayClass = findNamed(cluster.lists.gatewayClasses, className);
   const [redirectName, redirect] = [`${gatewayName}-redirect`, "the redirect from HTTP to HTTPS"];
   const lacksRedirect =
     terminatesTls(settings.gateway) && lacks(context, "routes", gatewayNamespace, redirectName);
-  const route = findNamed(cluster.in(gatewayNamespace, "routes"), redirectName) ?? null;
+  const route = findNamed(cluster.in(gatewayNamespace, "routes"), redirectName);
   return [
-    ...refusals(context, "the GatewayClass", gatewayClass),
-    ...refusals(context, "the Gateway", gateway),
-    ...refusals(context, "its listener of the Gateway", gateway, own("status")),
+    ...refusals(context, "the GatewayClass", gatewayClass, [gatewayClass?.status]),
+    ...refusals(context, "the Gateway", gateway, [gateway.status]),
+    ...refusals(context, "its listener of the Gateway", gateway, listenerStatuses),
     ...(lacksRedirect ? [gone(context, redirect, "degraded")] : []),
-    ...refusals(context, redirect, route, objectsAt(route, "status", "parents"), "degraded"),
+    ...refusals(context, redirect, route, route?.status?.parents ?? [], "degraded"),
   ];
 }
+
+/** The names of the Services that a route leads to, and that the cluster lacks. */
+const missingBackends = (context: StatusContext, route: HttpRoute): readonly string[] =>
+  (route.spec?.rules ?? [])
+    .flatMap((rule) => rule.backendRefs ?? [])
+    .filter(({ kind }) => (kind ?? "Service") === "Service")
+    .filter(({ namespace, name }) =>
+      lacks(context, "services", namespace ?? namespaceOf(route), name ?? ""),
+    )
+    .map(({ name }) => name ?? "");
 
 /**
  * Follows each route of a namespace from the Gateway to its Services.
@@ -107,25 +121,19 @@ export function wayInProblems(
   awaitsCertificate: boolean,
 ): readonly Problem[] {
   return context.cluster.in(namespace, "routes").flatMap((route) => {
-    const parents = objectsAt(route, "spec", "parentRefs").filter(
-      (one) => one["name"] === gatewayName && one["namespace"] === gatewayNamespace,
+    const parents = (route.spec?.parentRefs ?? []).filter(
+      (parent) => parent.name === gatewayName && parent.namespace === gatewayNamespace,
     );
     if (parents.length === 0) return [];
-    const listeners = new Set(parents.map((one) => textAt(one, "sectionName")).filter(Boolean));
-    const backends = objectsAt(route, "spec", "rules")
-      .flatMap((rule) => objectsAt(rule, "backendRefs"))
-      .filter((one) => (one["kind"] ?? "Service") === "Service")
-      .filter((one) =>
-        lacks(context, "services", textAt(one, "namespace") || namespace, textAt(one, "name")),
-      );
+    const listeners = new Set(parents.map(({ sectionName }) => sectionName ?? "").filter(Boolean));
     const problems = [
       ...gatewayProblems(context, [...listeners]),
-      ...backends.map((one) => gone(context, `its Service ${textAt(one, "name")}`)),
+      ...missingBackends(context, route).map((name) => gone(context, `its Service ${name}`)),
     ];
     const all =
       problems.length > 0
         ? problems
-        : refusals(context, "its route", route, objectsAt(route, "status", "parents"));
+        : refusals(context, "its route", route, route.status?.parents ?? []);
     return all.filter(({ detail }) => !awaitsCertificate || detail === undefined);
   });
 }
@@ -160,7 +168,7 @@ export function storageProblems(context: StatusContext, namespace: string): read
       const cause = `the disk of its volume ${name} is no longer in the cluster`;
       return [{ ...common, state: "down", cause, next: `see ${runbook}` }];
     }
-    const isUsed = (pod: Json): boolean => isActive(pod) && claimNamesOf(pod).includes(name);
+    const isUsed = (pod: Pod): boolean => isActive(pod) && claimNamesOf(pod).includes(name);
     if (isDeleted(claim) && cluster.in(namespace, "pods").some(isUsed)) {
       const cause = `its volume ${name} is deleted as soon as its pod ends`;
       return [
@@ -172,7 +180,7 @@ export function storageProblems(context: StatusContext, namespace: string): read
       ];
     }
     const wanted = requestedSize(claim);
-    const size = textAt(claim, "status", "capacity", "storage");
+    const size = claim.status?.capacity?.["storage"] ?? "";
     const isResizing = conditionOf(claim, "Resizing") !== undefined;
     const failure =
       conditionOf(claim, "ControllerResizeError") ??
@@ -182,14 +190,14 @@ export function storageProblems(context: StatusContext, namespace: string): read
     const cause = `its volume ${name} does not grow from ${size} to ${wanted}`;
     const next =
       "make room in its datastore, or raise the limit at Hetzner. Kubernetes tries again";
-    return [{ ...common, cause, detail: textAt(failure, "message"), next }];
+    return [{ ...common, cause, detail: failure.message, next }];
   });
 }
 
 export function databaseProblems(context: StatusContext, app: App): readonly Problem[] {
   const database = findNamed(context.cluster.lists.appDatabases, app.name);
   if (database === undefined) return [];
-  const [namespace, server] = [namespaceOf(database), textAt(database, "spec", "cluster", "name")];
+  const [namespace, server] = [namespaceOf(database), database.spec?.cluster?.name];
   const own = workloadsIn(context.cluster, namespace).filter(
     ({ kind, name }) => kind === "Cluster" && name === server,
   );
@@ -201,10 +209,8 @@ export function databaseProblems(context: StatusContext, app: App): readonly Pro
     const next = "repair postgres first. 'hybrid status' names its cause";
     return [{ ...common, cause: "its database does not run", next }];
   }
-  if (valueAt(database, "status", "applied") !== false) return [];
+  if (database.status?.applied !== false) return [];
   const cause = "PostgreSQL has not applied the settings of its database";
   const next = "correct 'database' of the application in hybrid:apps (docs/postgres.md)";
-  return [
-    { ...common, state: "degraded", cause, detail: textAt(database, "status", "message"), next },
-  ];
+  return [{ ...common, state: "degraded", cause, detail: database.status.message, next }];
 }

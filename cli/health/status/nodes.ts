@@ -1,5 +1,5 @@
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, objectsAt, textAt } from "../../../config/base/json";
+import type { Node } from "../../../config/base/kubernetes/kinds/builtIn";
 import { isOwnMachine } from "../../../config/model/nodes/topology";
 import type { NodeSettings } from "../../../config/sections/settings";
 import { siteLabelKey } from "../../../config/base/kubernetes/siteLabel";
@@ -30,7 +30,7 @@ const joiningSeconds = 300;
 
 function problemsOf(
   context: StatusContext,
-  node: Json | undefined,
+  node: Node | undefined,
   site: string,
 ): readonly Problem[] {
   const doctor = `hybrid doctor --stack ${context.stack}`;
@@ -39,7 +39,7 @@ function problemsOf(
     return [{ kind: "missing", state: "missing", cause: "it has not joined the cluster", next }];
   }
   const ready = conditionOf(node, "Ready");
-  if (textAt(ready, "status") === "Unknown") {
+  if (ready?.status === "Unknown") {
     const isOwn = isOwnMachine(context.settings.nodes.find(({ name }) => name === nameOf(node)));
     const atHome = isOwn
       ? "its power, its cable and its screen"
@@ -48,7 +48,8 @@ function problemsOf(
     const next = `check ${where}: ${doctor} (docs/runbooks/lost-nodes.md)`;
     return [{ kind: "node", state: "down", cause: "it does not respond", next }];
   }
-  if (objectsAt(node, "spec", "taints").some(({ key }) => key === outOfService)) {
+  const taints = node.spec?.taints ?? [];
+  if (taints.some(({ key }) => key === outOfService)) {
     const cause = "it responds, but is declared out of service";
     const next = `kubectl taint node ${nameOf(node)} ${outOfService}-`;
     return [{ kind: "node", state: "degraded", cause, next }];
@@ -57,7 +58,7 @@ function problemsOf(
   if (!isReady(node)) {
     const age = context.cluster.secondsSince(createdAt(node));
     const state = age < joiningSeconds ? "starting" : "down";
-    const detail = textAt(ready, "message");
+    const detail = ready?.message;
     return [
       { kind: "node", state, cause: "it responds, but is not ready", detail, next: describe },
     ];
@@ -74,25 +75,19 @@ function problemsOf(
   if (!isCordoned(node)) return short;
   const cause = "it is cordoned, and takes no new pods";
   const next = `after the maintenance: kubectl uncordon ${nameOf(node)}`;
-  const taint = objectsAt(node, "spec", "taints").find(
-    ({ key }) => key === "node.kubernetes.io/unschedulable",
-  );
+  const taint = taints.find(({ key }) => key === "node.kubernetes.io/unschedulable");
   const wait: Problem = { kind: "node", state: "pending", cause, next };
-  const since = textAt(taint, "timeAdded");
-  return [...short, limited(context.cluster, wait, since, "degraded", daySeconds)];
+  return [...short, limited(context.cluster, wait, taint?.timeAdded, "degraded", daySeconds)];
 }
 
 function nodeStatus(
   context: StatusContext,
   { name, role, site }: Readonly<Record<"name" | "role" | "site", string>>,
-  node: Json | undefined,
+  node: Node | undefined,
 ): NodeStatus {
-  const info = (key: string): string => textAt(node, "status", "nodeInfo", key);
-  const talos = /^Talos \((v\d.*)\)/.exec(info("osImage"))?.[1];
-  const versions = [
-    talos && `Talos ${talos}`,
-    info("kubeletVersion") && `Kubernetes ${info("kubeletVersion")}`,
-  ];
+  const { osImage, kubeletVersion } = node?.status?.nodeInfo ?? {};
+  const talos = /^Talos \((v\d.*)\)/.exec(osImage ?? "")?.[1];
+  const versions = [talos && `Talos ${talos}`, kubeletVersion && `Kubernetes ${kubeletVersion}`];
   const problems = problemsOf(context, node, site);
   return {
     name,
@@ -117,7 +112,7 @@ export function judgeNodes(context: StatusContext): readonly NodeStatus[] {
       const site = labelOf(node, siteLabelKey);
       const status = nodeStatus(context, { name: nameOf(node), role: "", site }, node);
       if (isReady(node)) return status;
-      const since = textAt(conditionOf(node, "Ready"), "lastTransitionTime") || createdAt(node);
+      const since = conditionOf(node, "Ready")?.lastTransitionTime ?? createdAt(node);
       const wait: Problem = { kind: "node", state: "pending", cause, next };
       const problem = limited(context.cluster, wait, since, "down", daySeconds);
       return { ...status, state: problem.state, problems: [problem] };

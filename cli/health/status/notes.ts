@@ -1,8 +1,8 @@
 import { isReady } from "../../../components/kubernetes/readiness";
+import type { PostgresCluster } from "../../../config/base/kubernetes/kinds/cloudNativePg";
 import { isExternal } from "../../../config/model/apps/external";
 import { resolvedAppsOf } from "../../../config/model/apps/resolved";
 import { inventoryOf } from "../../../config/model/backups/inventory";
-import type { Json } from "../../../config/base/json";
 import {
   isTemporaryCluster,
   namespace as databaseNamespace,
@@ -115,17 +115,17 @@ function testNotes({ settings, cluster }: StatusContext): readonly Note[] {
 
 /** A younger one can belong to a test that runs. */
 function scratchNotes({ cluster }: StatusContext): readonly Note[] {
-  const isScratch = (instance: Json): boolean =>
+  const isScratch = (instance: PostgresCluster): boolean =>
     isTemporaryCluster(nameOf(instance), [scratchName]);
   return [
     ...cluster.in(databaseNamespace, "databases").filter(isScratch),
     ...cluster.lists.claims.filter((claim) => nameOf(claim) === scratchClaim),
   ]
-    .filter((one) => cluster.secondsSince(createdAt(one)) > daySeconds)
-    .map((one) => ({
+    .filter((copy) => cluster.secondsSince(createdAt(copy)) > daySeconds)
+    .map((copy) => ({
       name: "backups",
       kind: "backup-test",
-      text: `a test has left its copy ${qualifiedName(one)}, which takes room`,
+      text: `a test has left its copy ${qualifiedName(copy)}, which takes room`,
       next: "hybrid backup --test",
     }));
 }

@@ -1,5 +1,17 @@
+import type {
+  PostgresDatabase,
+  PostgresRole,
+  ScheduledBackup,
+} from "../../../config/base/kubernetes/kinds/cloudNativePg";
+import type { ExpansionTemplate } from "../../../config/base/kubernetes/kinds/gatekeeper";
+import type {
+  Condition,
+  KubernetesObject,
+  ObjectWithConditions,
+} from "../../../config/base/kubernetes/kinds/live";
+import type { PowerDnsObject } from "../../../config/base/kubernetes/kinds/powerDnsOperator";
+import type { TalosServiceAccount } from "../../../config/base/kubernetes/kinds/talos";
 import { resolvedAppsOf } from "../../../config/model/apps/resolved";
-import { type Json, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { gatewayNamespace } from "../../../config/model/network/gatewayListeners";
 import { homeNamespace } from "../../../config/model/network/homeAccess";
 import { conditionOf, nameOf, namespaceOf } from "../../stack/cluster/objects";
@@ -7,44 +19,42 @@ import type { StatusContext } from "./context";
 
 /* How the operator of each kind reports a failure. A test fails for a kind of the program that is not listed. */
 
-/** A condition, or a field in its form. */
-export type Reader = (object: Json, context: StatusContext) => Json | undefined;
-
-const conditions = (object: Json): readonly Json[] => objectsAt(object, "status", "conditions");
+/** Finds the condition that reports a fault, or gives another field the form of one. */
+export type Reader = (object: KubernetesObject, context: StatusContext) => Condition | undefined;
 
 const unless =
   (...types: readonly string[]): Reader =>
-  (object) =>
-    conditions(object).find(
-      (one) => types.includes(textAt(one, "type")) && textAt(one, "status") !== "True",
+  (object: ObjectWithConditions) =>
+    object.status?.conditions?.find(
+      ({ type, status }) => types.includes(type ?? "") && status !== "True",
     );
 
 const when =
-  (type: RegExp): Reader =>
-  (object) =>
-    conditions(object).find(
-      (one) => type.test(textAt(one, "type")) && textAt(one, "status") === "True",
+  (pattern: RegExp): Reader =>
+  (object: ObjectWithConditions) =>
+    object.status?.conditions?.find(
+      ({ type, status }) => pattern.test(type ?? "") && status === "True",
     );
 
-const field =
-  (name: string): Reader =>
-  (object) =>
-    textAt(object, "status", name) === "" ? undefined : { message: textAt(object, "status", name) };
+const asFault = (message: string | undefined): Condition | undefined =>
+  message ? { message } : undefined;
 
 const ready = unless("Ready");
 
-const applied: Reader = (object) =>
-  valueAt(object, "status", "applied") === false ? valueAt(object, "status") : undefined;
+const applied: Reader = ({ status }: PostgresDatabase | PostgresRole) =>
+  status?.applied === false ? status : undefined;
 
 /** A record that PowerDNS has refused has no condition. */
-const synced: Reader = (object, context) =>
-  valueAt(object, "status") === undefined || textAt(object, "status", "syncStatus") === "Succeeded"
-    ? undefined
-    : (unless("Available")(object, context) ?? {});
+const synced: Reader = (object: PowerDnsObject, context) => {
+  if (!object.status || object.status.syncStatus === "Succeeded") return undefined;
+  return unless("Available")(object, context) ?? {};
+};
 
 /** A failed Job is `Complete` too, and a running or scheduled one is not. */
-const succeeded: Reader = (object) =>
-  [conditionOf(object, "Complete")].find((one) => textAt(one, "reason").endsWith("Failed"));
+const succeeded: Reader = (object: ObjectWithConditions) => {
+  const complete = conditionOf(object, "Complete");
+  return complete?.reason?.endsWith("Failed") ? complete : undefined;
+};
 
 /** By API version and resource. */
 export const readers: Readonly<Record<string, Readonly<Record<string, Reader>>>> = {
@@ -78,7 +88,9 @@ export const readers: Readonly<Record<string, Readonly<Record<string, Reader>>>>
     ciliumloadbalancerippools: when(/\/PoolConflict$/),
   },
   "cilium.io/v2alpha1": { ciliuml2announcementpolicies: when(/\/bad-/) },
-  "talos.dev/v1alpha1": { serviceaccounts: field("failureReason") },
+  "talos.dev/v1alpha1": {
+    serviceaccounts: ({ status }: TalosServiceAccount) => asFault(status?.failureReason),
+  },
   "postgresql.cnpg.io/v1": {
     // That of an application is judged with it.
     databases: (object, context) =>
@@ -86,7 +98,7 @@ export const readers: Readonly<Record<string, Readonly<Record<string, Reader>>>>
         ? undefined
         : applied(object, context),
     databaseroles: applied,
-    scheduledbackups: field("error"),
+    scheduledbackups: ({ status }: ScheduledBackup) => asFault(status?.error),
   },
   "monitoring.coreos.com/v1": { prometheuses: unless("Reconciled") },
   "operator.knative.dev/v1beta1": { knativeservings: ready, knativeeventings: ready },
@@ -100,7 +112,7 @@ export const readers: Readonly<Record<string, Readonly<Record<string, Reader>>>>
   "apiextensions.crossplane.io/v2": { compositeresourcedefinitions: unless("Established") },
   "apiextensions.crossplane.io/v1alpha1": { managedresourceactivationpolicies: unless("Healthy") },
   "expansion.gatekeeper.sh/v1beta1": {
-    expansiontemplate: (object) =>
-      objectsAt(object, "status", "byPod").flatMap((pod) => objectsAt(pod, "errors"))[0],
+    expansiontemplate: ({ status }: ExpansionTemplate) =>
+      status?.byPod?.flatMap((pod) => pod.errors ?? [])[0],
   },
 };

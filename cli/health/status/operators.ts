@@ -1,11 +1,13 @@
 import { dnsNamespace } from "../../../components/dns/names";
 import { ApiError, isNotFound } from "../../../components/kubernetes/connection";
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, objectsAt, textAt } from "../../../config/base/json";
+import { objectsAt, textAt } from "../../../config/base/json";
+import type { ExternalSecret } from "../../../config/base/kubernetes/kinds/externalSecrets";
+import type { Condition, KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import { createdAt, isDeleted, nameOf, namespaceOf } from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
 import { galeraLacksPod } from "./components/galera";
-import { lastWarning, type StatusContext, up } from "./context";
+import { lastWarningText, type StatusContext, up } from "./context";
 import { type Reader, readers } from "./operatorKinds";
 import { settlingSeconds } from "./podCause";
 import type { ObjectStatus, Problem, Report } from "./report";
@@ -15,7 +17,7 @@ interface Listed {
   /** As kubectl names it, with its group. */
   readonly resource: string;
   readonly reader: Reader;
-  readonly objects: readonly Json[];
+  readonly objects: readonly KubernetesObject[];
   readonly error?: ApiError;
 }
 
@@ -41,12 +43,17 @@ export async function readOperators(api: Pick<ClusterReader, "ask">): Promise<re
 
 const synchronize = "force a synchronization (docs/runbooks/vault-keys.md#force-a-synchronization)";
 
-function adviceFor(context: StatusContext, resource: string, object: Json, fault: Json) {
-  const [namespace, message] = [namespaceOf(object), textAt(fault, "message")];
+function adviceFor(
+  context: StatusContext,
+  resource: string,
+  object: KubernetesObject,
+  fault: Condition,
+) {
+  const [namespace, message] = [namespaceOf(object), fault.message ?? ""];
   if (resource === sealedSecretsResource) return sealedSecretAdvice(object, message);
   if (resource.endsWith(".external-secrets.io")) {
     // The condition has a general text, and the event the response of Vault.
-    const detail = textAt(lastWarning(context.cluster, object), "message") || message;
+    const detail = lastWarningText(context.cluster, object) || message;
     const cause = "it is not synchronized with Vault, so changed and revoked secrets do not arrive";
     const repair = namespace ? "correct the secret in Vault" : "unseal or repair Vault";
     return { kind: "secret", cause, detail, next: `${repair}, then ${synchronize}` } as const;
@@ -56,25 +63,28 @@ function adviceFor(context: StatusContext, resource: string, object: Json, fault
     return { kind: "dns", cause, detail: message, next: up(context) } as const;
   }
   const next = `kubectl${namespace && ` -n ${namespace}`} describe ${resource} ${nameOf(object)}`;
-  const detail = message || textAt(fault, "reason");
+  const detail = message || fault.reason;
   return { kind: "operator", cause: "its operator has not applied it", detail, next } as const;
 }
 
-function judgeObject(context: StatusContext, list: Listed, object: Json): readonly ObjectStatus[] {
+function judgeObject(
+  context: StatusContext,
+  list: Listed,
+  object: KubernetesObject,
+): readonly ObjectStatus[] {
   const { cluster } = context;
   const fault = isDeleted(object) ? undefined : list.reader(object, context);
   if (fault === undefined) return [];
   const namespace = namespaceOf(object);
   // An operator can write the time of its last attempt into a failed condition.
-  const since =
-    textAt(fault, "status") === "Unknown" ? textAt(fault, "lastTransitionTime") : createdAt(object);
+  const since = fault.status === "Unknown" ? fault.lastTransitionTime : createdAt(object);
   const state = cluster.secondsSince(since) < settlingSeconds ? "starting" : "degraded";
   const problem: Problem = {
     ...adviceFor(context, list.resource, object, fault),
     state,
     ...(namespace && { namespace }),
   };
-  const name = `${textAt(object, "kind")} ${namespace && `${namespace}/`}${nameOf(object)}`;
+  const name = `${object.kind ?? ""} ${namespace && `${namespace}/`}${nameOf(object)}`;
   const source = cluster.isOfTenant(namespace) ? "tenant" : "cluster";
   return [{ name, source, state, problems: [problem] }];
 }
@@ -87,19 +97,22 @@ export function withOperators(
 ): Report {
   const failedStores = lists
     .filter(({ resource }) => resource.startsWith("clustersecretstores."))
-    .flatMap(({ objects }) => objects.filter((one) => !isReady(one)).map(nameOf));
+    .flatMap(({ objects }) => objects.filter((store) => !isReady(store)).map(nameOf));
   const hasGaleraProblem = galeraLacksPod(context.cluster);
-  const followsGalera = ({ resource }: Listed, object: Json): boolean =>
+  const followsGalera = ({ resource }: Listed, object: KubernetesObject): boolean =>
     hasGaleraProblem &&
     resource.endsWith(".k8s.mariadb.com") &&
     namespaceOf(object) === dnsNamespace;
+  const followsStore = ({ spec }: ExternalSecret): boolean =>
+    failedStores.includes(spec?.secretStoreRef?.name ?? "");
   const judgeList = (list: Listed): readonly ObjectStatus[] =>
     list.objects
-      .filter((object) => !followsGalera(list, object))
-      .filter((one) => !failedStores.includes(textAt(one, "spec", "secretStoreRef", "name")))
-      .flatMap((one) => judgeObject(context, list, one));
+      .filter((object) => !followsGalera(list, object) && !followsStore(object))
+      .flatMap((object) => judgeObject(context, list, object));
   const sealed = lists.filter(({ resource }) => resource === sealedSecretsResource);
-  const forbidden = lists.filter(({ error }) => error?.status === 403).map((one) => one.resource);
+  const forbidden = lists
+    .filter(({ error }) => error?.status === 403)
+    .map(({ resource }) => resource);
   const note = {
     name: "operators",
     kind: "role",

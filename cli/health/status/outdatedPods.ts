@@ -1,8 +1,10 @@
 import { charts } from "../../../catalog";
 import { ApiError } from "../../../components/kubernetes/connection";
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { objectsAt, valueAt } from "../../../config/base/json";
 import { fieldManager } from "../../../config/base/kubernetes/fieldManager";
+import type { ManagedFieldsEntry, Pod } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import { isExternal } from "../../../config/model/apps/external";
 import { resolvedAppsOf } from "../../../config/model/apps/resolved";
 import { ageText } from "../../base/terminal/amounts";
@@ -23,7 +25,7 @@ import { isOnLostNode } from "./placementCause";
 import { readersOf, reloadedSources, type Source } from "./reloadedSources";
 import { type Note, type Problem, type Report, worstOf } from "./report";
 import type { Snapshot } from "./snapshot";
-import { type Workload, workloadsOf } from "./workloads";
+import { hasTemplate, type TemplatedWorkload, type Workload, workloadsOf } from "./workloads";
 
 /*
  * Reloader never learns of a change that happens while it is down. So the status compares the start of each container
@@ -47,29 +49,31 @@ interface Change {
 }
 
 /** The entries of `managedFields` that own one of these fields. */
-const writersOf = (object: Json | undefined, ...fields: readonly (readonly string[])[]) =>
-  objectsAt(object, "metadata", "managedFields").filter((writer) =>
-    fields.some((field) => valueAt(writer, "fieldsV1", ...field) !== undefined),
+const writersOf = (
+  object: KubernetesObject,
+  ...fields: readonly (readonly string[])[]
+): readonly ManagedFieldsEntry[] =>
+  (object.metadata?.managedFields ?? []).filter((writer) =>
+    fields.some((field) => valueAt(writer.fieldsV1, ...field) !== undefined),
   );
 
 /** Pulumi changes data only by a new object. */
 const isPulumi = (manager: string): boolean =>
   manager === fieldManager || manager.startsWith("pulumi-kubernetes");
 
-const dataWritersOf = (object: Json): readonly Json[] =>
+const dataWritersOf = (object: KubernetesObject): readonly ManagedFieldsEntry[] =>
   writersOf(object, ["f:data"], ["f:stringData"], ["f:binaryData"]).filter(
-    (writer) => !isPulumi(textAt(writer, "manager")),
+    (writer) => !isPulumi(writer.manager ?? ""),
   );
 
-const metadataWritersOf = (object: Json | undefined): readonly Json[] =>
+const metadataWritersOf = (object: KubernetesObject): readonly ManagedFieldsEntry[] =>
   writersOf(object, ["f:metadata", "f:labels"], ["f:metadata", "f:annotations"]);
 
 /** How long ago the containers of a pod read an object. */
-function secondsSinceRead(cluster: Snapshot, pod: Json, source: Source): number {
-  const ages = readersOf(pod, source).map((status) => {
-    const state = valueAt(status, "state", "running") ?? valueAt(status, "state", "terminated");
-    const start = textAt(state, "startedAt");
-    return start === "" ? 0 : cluster.secondsSince(start, nodeNameOf(pod)) - graceSeconds;
+function secondsSinceRead(cluster: Snapshot, pod: Pod, source: Source): number {
+  const ages = readersOf(pod, source).map(({ state }) => {
+    const start = (state?.running ?? state?.terminated)?.startedAt;
+    return start ? cluster.secondsSince(start, nodeNameOf(pod)) - graceSeconds : 0;
   });
   return Math.min(Math.max(0, ...ages), cluster.secondsSince(createdAt(pod)));
 }
@@ -77,13 +81,13 @@ function secondsSinceRead(cluster: Snapshot, pod: Json, source: Source): number 
 /** @param externalSecret its labels and annotations are copied to its Secret, also by a forced synchronization */
 function changesOf(
   cluster: Snapshot,
-  object: Json,
-  externalSecret: Json | undefined,
+  object: KubernetesObject,
+  externalSecret: KubernetesObject | undefined,
   withinSeconds: number,
 ): readonly Change[] {
-  const ageOf = (writer: Json): number => cluster.secondsSince(textAt(writer, "time"));
-  const mayBeMetadata = (writer: Json): boolean =>
-    externalSecret !== undefined && textAt(writer, "manager").startsWith("externalsecrets.")
+  const ageOf = (writer: ManagedFieldsEntry): number => cluster.secondsSince(writer.time);
+  const mayBeMetadata = (writer: ManagedFieldsEntry): boolean =>
+    externalSecret !== undefined && writer.manager?.startsWith("externalsecrets.")
       ? metadataWritersOf(externalSecret).some((edit) => ageOf(edit) < withinSeconds + graceSeconds)
       : metadataWritersOf(object).includes(writer);
   return [
@@ -102,25 +106,26 @@ function reloaderSeconds(cluster: Snapshot): number {
     findNamed(cluster.in(namespace, "deployments"), release),
     "Available",
   );
-  if (textAt(available, "status") !== "True") return 0;
-  return cluster.secondsSince(textAt(available, "lastTransitionTime"));
+  if (available?.status !== "True") return 0;
+  return cluster.secondsSince(available.lastTransitionTime);
 }
 
 /** Its pods, unless a rollout or a failure is replacing them. */
-function settledPods(cluster: Snapshot, { pods }: Workload): readonly Json[] {
+function settledPods(cluster: Snapshot, { pods }: Workload): readonly Pod[] {
   const reachable = pods.filter((pod) => !isOnLostNode(cluster, pod));
   return reachable.every((pod) => isReady(pod) && isActive(pod)) ? reachable : [];
 }
 
 function restartStep({ settings }: StatusContext, workload: Workload): string {
   const { kind, name, namespace, object, pods } = workload;
-  if (textAt(object, "spec", "updateStrategy", "type") === "OnDelete") {
+  const hasUpdateStrategy = kind === "StatefulSet" || kind === "DaemonSet";
+  if (hasUpdateStrategy && object.spec?.updateStrategy?.type === "OnDelete") {
     // One at a time, because they can form a quorum. The next status names the next pod.
     const [oldest] = pods.toSorted((a, b) => createdAt(a).localeCompare(createdAt(b))).map(nameOf);
     return `kubectl -n ${namespace} delete pod ${oldest ?? ""}`;
   }
   const app = resolvedAppsOf(settings).find((entry) => entry.app.name === namespace)?.app;
-  const isOfKnative = textAt(controllerOf(object), "kind") === "Revision";
+  const isOfKnative = controllerOf(object)?.kind === "Revision";
   if (app && (isExternal(app) || isOfKnative || name === namespace))
     return `hybrid app restart ${namespace}`;
   if (isOfKnative) return `kubectl -n ${namespace} delete pod ${pods.map(nameOf).join(" ")}`;
@@ -128,20 +133,21 @@ function restartStep({ settings }: StatusContext, workload: Workload): string {
 }
 
 /** The Secrets, ConfigMaps and ExternalSecrets by `<kind> <namespace>/<name>`. */
-type Objects = ReadonlyMap<string, Json>;
+type Objects = ReadonlyMap<string, KubernetesObject>;
 
 /** The object whose change the pods of a workload lack: a certain one first. */
-function missedChange({ cluster }: StatusContext, workload: Workload, objects: Objects) {
+function missedChange({ cluster }: StatusContext, workload: TemplatedWorkload, objects: Objects) {
   const find = (kind: string, name: string) => objects.get(`${kind} ${workload.namespace}/${name}`);
-  const changes = reloadedSources(workload.object).flatMap((source) => {
+  const sources = reloadedSources(workload.object);
+  if (sources.length === 0) return undefined;
+  const pods = settledPods(cluster, workload);
+  const changes = sources.flatMap((source) => {
     const object = find(source.kind, source.name);
     if (object === undefined || annotationOf(object, "reloader.stakater.com/ignore") === "true")
       return [];
-    const ages = settledPods(cluster, workload).map((pod) =>
-      secondsSinceRead(cluster, pod, source),
-    );
+    const ages = pods.map((pod) => secondsSinceRead(cluster, pod, source));
     const owner = controllerOf(object);
-    const externalSecret = find(textAt(owner, "kind"), textAt(owner, "name"));
+    const externalSecret = find(owner?.kind ?? "", owner?.name ?? "");
     return changesOf(cluster, object, externalSecret, Math.max(0, ...ages)).map((change) => ({
       ...change,
       title: `${source.kind} ${source.name}`,
@@ -166,7 +172,9 @@ function withProblem(report: Report, workload: Workload, problem: Problem): Repo
   const judged = { ...row, state, problems: [...row.problems, problem] };
   return {
     ...report,
-    applications: report.applications.map((all) => (all === row ? judged : all)),
+    applications: report.applications.map((application) =>
+      application === row ? judged : application,
+    ),
   };
 }
 
@@ -178,7 +186,7 @@ const withNote = (report: Report, note: Note): Report => ({
 function withWorkload(
   context: StatusContext,
   report: Report,
-  workload: Workload,
+  workload: TemplatedWorkload,
   objects: Objects,
 ): Report {
   const change = missedChange(context, workload, objects);
@@ -211,13 +219,11 @@ export async function withOutdatedPods(
   api: Pick<ClusterReader, "ask">,
   context: StatusContext,
   report: Report,
-  externalSecrets: readonly Json[],
+  externalSecrets: readonly KubernetesObject[],
 ): Promise<Report> {
-  const workloads = [...workloadsOf(context.cluster).values()]
-    .flat()
-    .filter(({ kind }) => kind !== "Pod" && kind !== "Cluster");
+  const workloads = [...workloadsOf(context.cluster).values()].flat().filter(hasTemplate);
   const sources = workloads.flatMap(({ object }) => reloadedSources(object));
-  const named = (kind: string, all: readonly Json[]) =>
+  const named = (kind: string, all: readonly KubernetesObject[]) =>
     all.map((object) => [`${kind} ${qualifiedName(object)}`, object] as const);
   const read = async (kind: Source["kind"]) => {
     const list = await api.ask({ method: "GET", ...lists[kind], accept: metadataOnly });

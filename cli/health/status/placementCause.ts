@@ -1,11 +1,16 @@
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import type {
+  Node,
+  PersistentVolumeClaim,
+  Pod,
+} from "../../../config/base/kubernetes/kinds/builtIn";
 import { deviceDomain, gpuLabelKey } from "../../../config/model/nodes/labels";
 import { datastoreOfClass } from "../../../config/model/cluster/claims";
 import { hasVendor } from "../../../config/model/nodes/topology";
 import {
   claimNamesOf,
   conditionOf,
+  findNamed,
   hasCondition,
   isActive,
   isCordoned,
@@ -25,77 +30,83 @@ import type { Snapshot } from "./snapshot";
 /* Why a pod has no node that works. */
 
 /** A problem before its state is known. */
-export type Cause = Omit<Problem, "state">;
+export interface Cause extends Omit<Problem, "state"> {
+  /** Of a pod that has lost its node: whether `next` links to a runbook. */
+  readonly hasRunbook?: true;
+}
 
-export const describePod = (pod: Json): string =>
+export const describePod = (pod: Pod): string =>
   `kubectl -n ${namespaceOf(pod)} describe pod ${nameOf(pod)}`;
 
-export const isOnLostNode = ({ lists }: Snapshot, pod: Json): boolean =>
+export const isOnLostNode = ({ lists }: Snapshot, pod: Pod): boolean =>
   nodeNameOf(pod) !== "" &&
   !lists.nodes.some(
     (node) => nameOf(node) === nodeNameOf(pod) && !hasCondition(node, "Ready", "Unknown"),
   );
 
-const claimsOf = (cluster: Snapshot, pod: Json): readonly JsonObject[] =>
-  cluster.in(namespaceOf(pod), "claims").filter((one) => claimNamesOf(pod).includes(nameOf(one)));
+const claimsOf = (cluster: Snapshot, pod: Pod): readonly PersistentVolumeClaim[] =>
+  cluster
+    .in(namespaceOf(pod), "claims")
+    .filter((claim) => claimNamesOf(pod).includes(nameOf(claim)));
 
 /** Whether a pod has a volume that only one node can use. */
-const hasDisk = (cluster: Snapshot, pod: Json): boolean =>
+const hasDisk = (cluster: Snapshot, pod: Pod): boolean =>
   claimsOf(cluster, pod).some(
     (claim) =>
-      phaseOf(claim) === "Bound" &&
-      JSON.stringify(objectAt(claim, "spec")["accessModes"] ?? []).includes("Once"),
+      phaseOf(claim) === "Bound" && claim.spec?.accessModes?.some((mode) => mode.includes("Once")),
   );
 
 export const outOfService = "node.kubernetes.io/out-of-service";
 
 export function lostNodeCause(
   { cluster }: StatusContext,
-  pod: Json,
+  pod: Pod,
   nodes: readonly string[],
 ): Cause {
   const [names, verb] = [nodes.join(", "), nodes.length > 1 ? "do" : "does"];
   const [first = ""] = nodes;
-  const others = candidatesOf(cluster, pod).filter(isReady);
+  const canMove = hasDisk(cluster, pod) && candidatesOf(cluster, pod).some(isReady);
   // Only the owner knows that the node no longer writes to the disk.
-  const move =
-    hasDisk(cluster, pod) && others.length > 0
-      ? `. Or make sure that it is off, then: kubectl taint node ${first} ${outOfService}=nodeshutdown:NoExecute (docs/runbooks/lost-nodes.md#move-its-volumes)`
-      : "";
+  const move = canMove
+    ? `. Or make sure that it is off, then: kubectl taint node ${first} ${outOfService}=nodeshutdown:NoExecute (docs/runbooks/lost-nodes.md#move-its-volumes)`
+    : "";
   const next = `bring ${nodes.join(" or ")} back${move}. If it is lost for good: hybrid replace-node ${first}`;
-  return hasDisk(cluster, pod)
-    ? { kind: "volume", cause: `its volume is on ${names}, which ${verb} not respond`, next }
-    : { kind: "node", cause: `it needs ${names}, which ${verb} not respond`, next };
+  if (!hasDisk(cluster, pod))
+    return { kind: "node", cause: `it needs ${names}, which ${verb} not respond`, next };
+  const cause = `its volume is on ${names}, which ${verb} not respond`;
+  return { kind: "volume", cause, next, ...(canMove && { hasRunbook: true }) };
 }
 
-/** A node without the taints that Kubernetes adds for its condition. */
-function withOwnTaints(node: JsonObject): Json {
-  const taints = objectsAt(node, "spec", "taints").filter(
-    (taint) => !/^node\.(kubernetes|cilium)\.io\//.test(textAt(taint, "key")),
-  );
+/** The taints that Kubernetes and Cilium add for the condition of a node. */
+const conditionTaint = /^node\.(kubernetes|cilium)\.io\//;
+
+function withOwnTaints(node: Node): Node {
+  const taints = (node.spec?.taints ?? []).filter(({ key }) => !conditionTaint.test(key ?? ""));
   return { ...node, spec: { taints } };
 }
 
 /** The nodes on which a pod could run if all of them worked and had room. */
-function candidatesOf(cluster: Snapshot, pod: Json): readonly JsonObject[] {
+function candidatesOf(cluster: Snapshot, pod: Pod): readonly Node[] {
   const running = cluster.in(namespaceOf(pod), "pods").filter(isActive);
-  const bound = claimsOf(cluster, pod).map((claim) => textAt(claim, "spec", "volumeName"));
+  const bound = claimsOf(cluster, pod).map((claim) => claim.spec?.volumeName ?? "");
   const volumes = cluster.lists.volumes.filter((volume) => bound.includes(nameOf(volume)));
   return cluster.lists.nodes.filter((node) => {
-    const neighbors = running.filter((one) => isReady(node) && nodeNameOf(one) === nameOf(node));
+    const neighbors = running.filter(
+      (neighbor) => isReady(node) && nodeNameOf(neighbor) === nameOf(node),
+    );
     return mayRunOn(pod, withOwnTaints(node), neighbors, volumes);
   });
 }
 
 /** Whether a pod without a node needs one that does not work, or that has left the cluster with its volume. */
-export function needsLostNode(cluster: Snapshot, pod: Json): boolean {
+export function needsLostNode(cluster: Snapshot, pod: Pod): boolean {
   const candidates = candidatesOf(cluster, pod);
   return candidates.length === 0 ? hasDisk(cluster, pod) : !candidates.some(isReady);
 }
 
-function claimCause(context: StatusContext, pod: Json): Cause | undefined {
+function claimCause(context: StatusContext, pod: Pod): Cause | undefined {
   const claims = claimsOf(context.cluster, pod);
-  const absent = claimNamesOf(pod).find((name) => !claims.some((one) => nameOf(one) === name));
+  const absent = claimNamesOf(pod).find((name) => findNamed(claims, name) === undefined);
   if (absent !== undefined) {
     const restore = `hybrid app restore ${context.entry?.app.name ?? ""}`;
     const next = context.entry
@@ -103,13 +114,14 @@ function claimCause(context: StatusContext, pod: Json): Cause | undefined {
       : describePod(pod);
     return { kind: "volume", cause: `its volume claim ${absent} does not exist`, next };
   }
-  for (const claim of claims.filter((one) => phaseOf(one) !== "Bound")) {
+  for (const claim of claims) {
+    if (phaseOf(claim) === "Bound") continue;
     const warning = lastWarning(context.cluster, claim);
     if (warning === undefined) continue;
     return {
       kind: "volume",
       cause: `its volume ${nameOf(claim)} cannot be created or found`,
-      detail: textAt(warning, "message"),
+      detail: warning.message ?? "",
       next: `kubectl -n ${namespaceOf(claim)} describe pvc ${nameOf(claim)}`,
     };
   }
@@ -138,11 +150,11 @@ export function deviceCause(
 }
 
 /** The scheduler compares the whole size of a claim with the free space, also on a thin datastore. */
-function datastoreCause({ cluster, settings, stack }: StatusContext, pod: Json): Cause {
+function datastoreCause({ cluster, settings, stack }: StatusContext, pod: Pod): Cause {
   const needs = claimsOf(cluster, pod)
     .filter((claim) => phaseOf(claim) !== "Bound")
     .map((claim) => {
-      const name = textAt(claim, "spec", "storageClassName");
+      const name = claim.spec?.storageClassName ?? "";
       const datastore = hasVendor(settings, "proxmox") ? datastoreOfClass(settings, name) : name;
       return `${requestedSize(claim)} free on ${datastore ?? name}`;
     });
@@ -153,7 +165,7 @@ function datastoreCause({ cluster, settings, stack }: StatusContext, pod: Json):
   };
 }
 
-function roomCause(context: StatusContext, pod: Json, detail: string): Cause | undefined {
+function roomCause(context: StatusContext, pod: Pod, detail: string): Cause | undefined {
   const { entry } = context;
   const lower = (key: string): string =>
     `${entry ? `lower ${key} of hybrid:${entry.path}, ` : ""}stop another application, or give a node more; then ${up(context)}`;
@@ -172,18 +184,18 @@ function roomCause(context: StatusContext, pod: Json, detail: string): Cause | u
   return { kind: "room", cause: "no room: no node has enough left for it", detail, next };
 }
 
-export const schedulerMessage = (pod: Json): string =>
-  textAt(conditionOf(pod, "PodScheduled"), "message").replace(
-    /\.? (no new claims|preemption:).*/s,
-    "",
-  );
+/** The end of the scheduler's message, about what else it has tried. */
+const furtherAttempts = /\.? (no new claims|preemption:).*/s;
+
+export const schedulerMessage = (pod: Pod): string =>
+  conditionOf(pod, "PodScheduled")?.message?.replace(furtherAttempts, "") ?? "";
 
 /** @returns undefined while the scheduler has not refused the pod, and its claims have no fault */
-export function unscheduledCause(context: StatusContext, pod: Json): Cause | undefined {
+export function unscheduledCause(context: StatusContext, pod: Pod): Cause | undefined {
   const { cluster } = context;
   const ofClaim = claimCause(context, pod);
   const scheduled = conditionOf(pod, "PodScheduled");
-  if (ofClaim !== undefined || textAt(scheduled, "reason") !== "Unschedulable") return ofClaim;
+  if (ofClaim !== undefined || scheduled?.reason !== "Unschedulable") return ofClaim;
   const detail = schedulerMessage(pod);
   const candidates = candidatesOf(cluster, pod);
   const working = candidates.filter(isReady);
@@ -206,18 +218,19 @@ export function unscheduledCause(context: StatusContext, pod: Json): Cause | und
       kind: "volume",
       cause: "its volume is on a node that has left the cluster, or that it may not use",
       next: "restore its data into a new volume: docs/runbooks/replace-nodes.md",
+      hasRunbook: true,
     };
   }
   if (detail.includes("unbound immediate")) {
     const cause = "its volume has not been created";
     return { kind: "volume", cause, detail, next: `kubectl -n ${namespaceOf(pod)} describe pvc` };
   }
-  const other: Cause = { kind: "node", cause: "it matches no node", next: describePod(pod) };
-  if (full === undefined) return other;
+  const noMatch: Cause = { kind: "node", cause: "it matches no node", next: describePod(pod) };
+  if (full === undefined) return noMatch;
   const ofGpu = detail.includes(`Insufficient ${gpuLabelKey}`)
     ? lostGpuProblem(context, full)
     : undefined;
-  return ofGpu ?? deviceCause(context, full, detail) ?? roomCause(context, pod, detail) ?? other;
+  return ofGpu ?? deviceCause(context, full, detail) ?? roomCause(context, pod, detail) ?? noMatch;
 }
 
 /** The most telling of several causes. */

@@ -1,6 +1,5 @@
 import { imageNameOf } from "../../../config/model/images/imageName";
 import { imageVersion } from "../../../config/model/images/version";
-import { textAt } from "../../../config/base/json";
 import { annotationOf, labelOf } from "../../stack/cluster/objects";
 import { componentProblems } from "./components";
 import { etcdProblems, kubernetesRow } from "./components/etcd";
@@ -9,29 +8,30 @@ import { routeProblems, urlsOf, visitProblems } from "./hostnames";
 import { storageProblems } from "./needs";
 import { type Expected, type Part, platformParts } from "./platformParts";
 import type { Problem, ServiceStatus } from "./report";
-import { healthOf, imageOf, type Workload } from "./workloads";
+import { healthOf, imageOf, templateOf, type Workload } from "./workloads";
 
-const isOfRelease = ({ object }: Workload, release: string | undefined): boolean =>
+const isOfRelease = (workload: Workload, release: string | undefined): boolean =>
   [
-    annotationOf(object, "meta.helm.sh/release-name"),
-    labelOf(object, "app.kubernetes.io/instance"),
-    textAt(object, "spec", "template", "metadata", "labels", "app.kubernetes.io/instance"),
+    annotationOf(workload.object, "meta.helm.sh/release-name"),
+    labelOf(workload.object, "app.kubernetes.io/instance"),
+    labelOf(templateOf(workload), "app.kubernetes.io/instance"),
   ].includes(release ?? "?");
 
 /** Finds each expected workload by its name, or else among the others of its release. It takes them out of `rest`. */
 function match(expected: readonly Expected[], rest: Set<Workload>): Map<Expected, Workload> {
   const found = new Map<Expected, Workload>();
   const rules = [
-    (one: Expected, workload: Workload): boolean => workload.name === one.name,
-    (one: Expected, workload: Workload): boolean => isOfRelease(workload, one.release),
+    ({ name }: Expected, workload: Workload): boolean => workload.name === name,
+    ({ release }: Expected, workload: Workload): boolean => isOfRelease(workload, release),
   ];
   for (const rule of rules) {
-    for (const one of expected.filter((other) => !found.has(other))) {
-      const workload = [...rest].find(
-        (other) => other.kind === one.kind && other.namespace === one.namespace && rule(one, other),
-      );
+    for (const wanted of expected) {
+      if (found.has(wanted)) continue;
+      const workload = [...rest]
+        .filter(({ kind, namespace }) => kind === wanted.kind && namespace === wanted.namespace)
+        .find((candidate) => rule(wanted, candidate));
       if (workload === undefined) continue;
-      found.set(one, workload);
+      found.set(wanted, workload);
       rest.delete(workload);
     }
   }
@@ -82,26 +82,27 @@ export function judgePlatform(
     const others = [...rest].filter(
       ({ namespace }) => namespaces.includes(namespace) && !context.cluster.isOfTenant(namespace),
     );
-    for (const one of others) rest.delete(one);
-    const workloads = [...expected.flatMap((one) => found?.get(one) ?? []), ...others];
+    for (const workload of others) rest.delete(workload);
+    const workloads = [...expected.flatMap((wanted) => found?.get(wanted) ?? []), ...others];
     const names = [...new Set(hostnames.map(({ hostname }) => hostname))];
     const problems = [
       ...(name === kubernetesRow ? etcdProblems(context) : []),
-      ...expected.flatMap((one) => differences(context, one, found?.get(one))),
+      ...expected.flatMap((wanted) => differences(context, wanted, found?.get(wanted))),
       ...hostnames.flatMap(({ hostname, namespace }) =>
         namespace === undefined ? [] : routeProblems(context, namespace, [hostname]),
       ),
       ...visitProblems(
         context,
-        hostnames.flatMap((one) => one.namespace ?? []),
+        hostnames.flatMap(({ namespace }) => namespace ?? []),
         names,
       ),
-      ...[...new Set(workloads.map(({ namespace }) => namespace))].flatMap((one) =>
-        storageProblems(context, one),
+      ...[...new Set(workloads.map(({ namespace }) => namespace))].flatMap((namespace) =>
+        storageProblems(context, namespace),
       ),
     ];
     if (workloads.length === 0 && problems.length === 0) return [];
-    const main = workloads.find((one) => one.name.startsWith("kube-apiserver")) ?? workloads[0];
+    const main =
+      workloads.find((workload) => workload.name.startsWith("kube-apiserver")) ?? workloads[0];
     const version = versionOfPart(part, main ? imageOf(context.cluster, main) : "");
     const health = healthOf(context, workloads, problems, "ready", (workload) =>
       componentProblems(context, name, workload),

@@ -75,7 +75,7 @@ function ofCore(settings: Settings, section: string): readonly Expected[] {
     return all(
       "DaemonSet",
       homeNamespace,
-      ...[proxyName, resolverName].filter((one) => names.includes(one)),
+      ...[proxyName, resolverName].filter((name) => names.includes(name)),
     );
   }
   if (section !== "dns" || dns.zones.length === 0) return [];
@@ -127,7 +127,7 @@ function sectionPart(settings: Settings, name: string): Part {
       ...releases.flatMap((release) => ofRelease(release, settings)),
       ...objects.filter(({ kind }) => kind !== "Cluster"),
     ],
-    hostnames: [...(routes ?? []), ...(plan.hostnames ?? []).map((one) => ({ hostname: one }))],
+    hostnames: [...(routes ?? []), ...(plan.hostnames ?? []).map((host) => ({ hostname: host }))],
   };
 }
 
@@ -146,7 +146,7 @@ export function platformParts(settings: Settings): readonly Part[] {
     }));
   const sections = parts.flatMap(
     ({ section, namespaces }) =>
-      section ?? namespaces.filter((one) => [homeNamespace, backupNamespace].includes(one)),
+      section ?? namespaces.filter((name) => [homeNamespace, backupNamespace].includes(name)),
   );
   return [
     { name: "kubernetes", namespaces: ["kube-system"], expected: [], hostnames: [] },

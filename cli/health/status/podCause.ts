@@ -1,14 +1,11 @@
 import { containersOf, containerStatuses } from "../../../components/kubernetes/imagePulls";
 import { isReady } from "../../../components/kubernetes/readiness";
+import type {
+  Container,
+  ContainerStatus,
+  Pod,
+} from "../../../config/base/kubernetes/kinds/builtIn";
 import { defaults } from "../../../config/model/apps/app";
-import {
-  type Json,
-  numberAt,
-  objectAt,
-  objectsAt,
-  textAt,
-  valueAt,
-} from "../../../config/base/json";
 import { savedNameIn } from "../../../config/model/storage/sharedVolume";
 import { ageText } from "../../base/terminal/amounts";
 import {
@@ -22,11 +19,17 @@ import {
   nameOf,
   namespaceOf,
   nodeNameOf,
-  uidOf,
 } from "../../stack/cluster/objects";
 import { hasUnknownSecrets, isOrdinaryWait } from "../pods/podReport";
-import { entryOr, lastWarning, type StatusContext, timeOf, up } from "./context";
-import { isFull } from "./disks";
+import {
+  entryOr,
+  isAbout,
+  lastWarning,
+  lastWarningText,
+  type StatusContext,
+  timeOf,
+} from "./context";
+import { type DiskUse, isFull } from "./disks";
 import { imageCause } from "./imageCause";
 import { missingDiskCause } from "./missingDisk";
 import {
@@ -51,42 +54,47 @@ const recentSeconds = 600;
 const stepSeconds = 7_200;
 
 export const manyRestarts = 5;
+/** A ready container with this many restarts is reported during its first `settlingSeconds`. */
+const repeatedRestarts = 3;
 
-export const restartsOf = (pod: Json): number =>
-  Math.max(0, ...containerStatuses(pod).map((one) => numberAt(one, "restartCount")));
+export const restartsOf = (pod: Pod): number =>
+  Math.max(0, ...containerStatuses(pod).map(({ restartCount }) => restartCount ?? 0));
 
 /** A container of a pod, with its status and its spec. */
-interface Container {
-  readonly pod: Json;
+interface PodContainer {
+  readonly pod: Pod;
   readonly name: string;
-  readonly status: Json;
-  readonly spec: Json | undefined;
+  readonly status: ContainerStatus;
+  readonly spec: Container | undefined;
 }
 
-const containersIn = (pod: Json): readonly Container[] =>
+/** How a container has ended. */
+type Termination = NonNullable<NonNullable<ContainerStatus["state"]>["terminated"]>;
+
+const containersIn = (pod: Pod): readonly PodContainer[] =>
   containerStatuses(pod).map((status) => ({
     pod,
-    name: textAt(status, "name"),
+    name: status.name ?? "",
     status,
-    spec: containersOf(valueAt(pod, "spec")).find(({ name }) => name === status["name"]),
+    spec: containersOf(pod.spec).find(({ name }) => name === status.name),
   }));
 
 /** How long a container has been running; undefined if it does not run. */
 function runningSeconds(
   { cluster }: StatusContext,
-  { pod, status }: Container,
+  { pod, status }: PodContainer,
 ): number | undefined {
-  const startedAt = textAt(status, "state", "running", "startedAt");
-  return startedAt === "" ? undefined : cluster.secondsSince(startedAt, nodeNameOf(pod));
+  const startedAt = status.state?.running?.startedAt;
+  return startedAt ? cluster.secondsSince(startedAt, nodeNameOf(pod)) : undefined;
 }
 
-const isMain = ({ appName }: StatusContext, { name }: Container): boolean => name === appName;
+const isMain = ({ appName }: StatusContext, { name }: PodContainer): boolean => name === appName;
 
-const subjectOf = (context: StatusContext, container: Container): string =>
+const subjectOf = (context: StatusContext, container: PodContainer): string =>
   isMain(context, container) ? "it" : `container ${container.name}`;
 
-const correctOr = (context: StatusContext, other: string): string =>
-  context.entry ? `correct ${entryOr(context, "")}` : other;
+const correctOr = (context: StatusContext, fallback: string): string =>
+  context.entry ? `correct ${entryOr(context, "")}` : fallback;
 
 export const startingCause = (cause: string, detail?: string): Cause => ({
   kind: "starting",
@@ -95,16 +103,24 @@ export const startingCause = (cause: string, detail?: string): Cause => ({
   next: "wait, then hybrid status",
 });
 
+function logCommandOf(context: StatusContext, container: PodContainer, previous: boolean): string {
+  const { pod, name } = container;
+  if (!context.appName) {
+    const kubectl = `kubectl -n ${namespaceOf(pod)} logs ${nameOf(pod)} -c ${name}`;
+    return previous ? `${kubectl} --previous` : kubectl;
+  }
+  const logs = `hybrid app logs ${context.appName}`;
+  return isMain(context, container) ? logs : `${logs} -c ${name}`;
+}
+
 /** The log of a container, and the command that prints it. */
 function logOf(
   context: StatusContext,
-  container: Container,
+  container: PodContainer,
   previous: boolean,
 ): Pick<Cause, "log" | "next" | "entry"> & { readonly logCommand: string } {
   const { pod, name } = container;
-  const next = context.appName
-    ? `hybrid app logs ${context.appName}${isMain(context, container) ? "" : ` -c ${name}`}`
-    : `kubectl -n ${namespaceOf(pod)} logs ${nameOf(pod)} -c ${name}${previous ? " --previous" : ""}`;
+  const next = logCommandOf(context, container, previous);
   return {
     next,
     logCommand: next,
@@ -113,49 +129,49 @@ function logOf(
   };
 }
 
-function waitingCause(context: StatusContext, container: Container): Cause | undefined {
+/** Of an image that the kubelet refuses under `runAsNonRoot`. */
+function rootUserCause(context: StatusContext, image: string, detail: string): Cause {
+  const fault = detail.includes("non-numeric") ? "names its user, and gives no id" : "runs as root";
+  const next = context.entry
+    ? `set 'user: 1000', or if it must start as root 'podSecurity: baseline', in ${entryOr(context, "")}`
+    : "set runAsUser in its manifest";
+  return { kind: "refused", cause: `the image ${image} ${fault}`, detail, next };
+}
+
+/** Of a container that the kubelet cannot create. */
+function waitingCause(context: StatusContext, container: PodContainer): Cause | undefined {
   const { pod, status, spec } = container;
-  const waiting = objectAt(status, "state", "waiting");
-  const [reason, detail] = [textAt(waiting, "reason"), textAt(waiting, "message")];
-  if (isOrdinaryWait(reason)) return undefined;
-  if (reason.includes("Image"))
-    return imageCause(context, textAt(spec, "image"), detail, nodeNameOf(pod));
-  if (detail.includes("runAsNonRoot")) {
-    const fault = detail.includes("non-numeric")
-      ? "names its user, and gives no id"
-      : "runs as root";
-    return {
-      kind: "refused",
-      cause: `the image ${textAt(spec, "image")} ${fault}`,
-      detail,
-      next: context.entry
-        ? `set 'user: 1000', or if it must start as root 'podSecurity: baseline', in ${entryOr(context, "")}`
-        : "set runAsUser in its manifest",
-    };
-  }
+  const waiting = status.state?.waiting;
+  if (!waiting?.reason || isOrdinaryWait(waiting.reason)) return undefined;
+  const image = spec?.image ?? "";
+  const detail = waiting.message ?? "";
+  if (waiting.reason.includes("Image")) return imageCause(context, image, detail, nodeNameOf(pod));
+  if (detail.includes("runAsNonRoot")) return rootUserCause(context, image, detail);
   const cause = `${subjectOf(context, container)} cannot be started`;
   const next = correctOr(context, describePod(pod));
   const known = secretCause(context, pod, detail) ?? deviceCause(context, nodeNameOf(pod), detail);
   return known ?? { kind: "refused", cause, detail, next };
 }
 
-function memoryCause(context: StatusContext, container: Container): Cause {
-  const limit = textAt(container.spec, "resources", "limits", "memory");
-  const { entry } = context;
+function memoryCause(context: StatusContext, container: PodContainer): Cause {
+  const limit = container.spec?.resources?.limits?.["memory"];
+  const atLimit = limit ? ` at its limit of ${limit}` : "";
+  const cause = `out of memory: ${subjectOf(context, container)} was killed${atLimit}`;
   const key = isMain(context, container) ? "memoryLimitMiB" : `the memory of ${container.name}`;
-  return {
-    kind: "memory",
-    cause: `out of memory: ${subjectOf(context, container)} was killed${limit && ` at its limit of ${limit}`}`,
-    next: entry
-      ? `raise ${key} in hybrid:${entry.path}, then ${up(context)}`
-      : `raise its memory limit (docs/status.md#causes). To see the pod: ${describePod(container.pod)}`,
-  };
+  const next = context.entry
+    ? `raise ${key} in ${entryOr(context, "")}`
+    : `raise its memory limit (docs/status.md#causes). To see the pod: ${describePod(container.pod)}`;
+  return { kind: "memory", cause, next };
 }
+
+/** The event of an HTTP or TCP probe at a port on which nothing listens. */
+const refusedProbe =
+  /probe failed: (?:Get "\S+": )?dial tcp \S+:(\d+): connect: connection refused/;
 
 /** @param detail the event of its probe */
 function probeCause(
   context: StatusContext,
-  container: Container,
+  container: PodContainer,
   cause: string,
   detail: string,
   previous: boolean,
@@ -163,166 +179,201 @@ function probeCause(
   const log = logOf(context, container, previous);
   // The event of a failed probe quotes its output.
   const failed: Cause = { kind: "unready", cause, ...(log.log && { detail }), ...log };
-  const [, port] =
-    /probe failed: (?:Get "\S+": )?dial tcp \S+:(\d+): connect: connection refused/.exec(detail) ??
-    [];
+  const port = refusedProbe.exec(detail)?.[1];
   if (port === undefined) return failed;
-  const keys = `set 'port' to the one on which it listens at 0.0.0.0, or raise 'startSeconds', in ${entryOr(context, "")}`;
-  return {
+
+  const notListening = {
     ...failed,
     cause: `${subjectOf(context, container)} does not listen on port ${port}`,
-    ...(context.entry && isMain(context, container) && { next: keys }),
   };
+  if (!context.entry || !isMain(context, container)) return notListening;
+  const next = `set 'port' to the one on which it listens at 0.0.0.0, or raise 'startSeconds', in ${entryOr(context, "")}`;
+  return { ...notListening, next };
 }
 
-function withFullVolume(context: StatusContext, pod: Json, cause: Cause): Cause {
-  const full = context.cluster.disks.find(
-    (one) =>
-      (one.share
-        ? claimNamesOf(pod).map(savedNameIn).includes(one.name)
-        : one.namespace === namespaceOf(pod) && claimNamesOf(pod).includes(one.name)) &&
-      isFull(one),
-  );
+function mountsDisk(pod: Pod, { share, namespace, name }: DiskUse): boolean {
+  const claims = claimNamesOf(pod);
+  if (share) return claims.map(savedNameIn).includes(name);
+  return namespace === namespaceOf(pod) && claims.includes(name);
+}
+
+function withFullVolume(context: StatusContext, pod: Pod, cause: Cause): Cause {
+  const full = context.cluster.disks.find((disk) => mountsDisk(pod, disk) && isFull(disk));
   if (full === undefined) return cause;
-  const text = `${cause.cause}, and its ${full.share ? `share ${full.share}` : `volume ${full.name}`} is full`;
+  const title = full.share ? `share ${full.share}` : `volume ${full.name}`;
+  const text = `${cause.cause}, and its ${title} is full`;
   return { ...cause, kind: "volume", cause: text, next: roomInVolume(context, full) };
 }
 
 /** Talos stops containers in order before a reboot, and a power cut leaves the reason `Unknown`. */
 function hasEndedWithNode(
   { cluster }: StatusContext,
-  { pod, status }: Container,
-  end: Json,
+  { pod, status }: PodContainer,
+  end: Termination,
 ): boolean {
+  if (end.reason?.includes("Unknown")) return true;
   const node = findNamed(cluster.lists.nodes, nodeNameOf(pod));
-  const readySince = textAt(conditionOf(node, "Ready"), "lastTransitionTime");
-  const isBefore = Date.parse(textAt(end, "finishedAt")) <= Date.parse(readySince);
-  const keepsFailing = textAt(status, "state", "waiting", "reason") === "CrashLoopBackOff";
-  return textAt(end, "reason").includes("Unknown") || (isBefore && !keepsFailing);
+  const readySince = conditionOf(node, "Ready")?.lastTransitionTime ?? "";
+  const isBeforeBoot = Date.parse(end.finishedAt ?? "") <= Date.parse(readySince);
+  const keepsFailing = status.state?.waiting?.reason === "CrashLoopBackOff";
+  return isBeforeBoot && !keepsFailing;
+}
+
+/** The message of the last failed probe of a pod; empty without one. */
+const probeMessage = ({ cluster }: StatusContext, pod: Pod): string =>
+  lastWarningText(cluster, pod, ["Unhealthy"]);
+
+/** Of a program that ends in order, by SIGKILL, or by SIGTERM. */
+const exitCodesOfKill = [0, 137, 143];
+/** The events of the probes after whose failure the kubelet kills a container. */
+const killingProbe = /^(Startup|Liveness) probe/;
+
+function wasKilledByProbe(
+  context: StatusContext,
+  { pod, name }: PodContainer,
+  end: Termination,
+): boolean {
+  // A program can answer the kubelet's signal with any exit code.
+  const hasKillEvent = context.cluster
+    .in(namespaceOf(pod), "kills")
+    .filter((event) => isAbout(event, pod) && timeOf(event) >= (end.startedAt ?? ""))
+    .some((event) => event.message?.startsWith(`Container ${name} failed `));
+  if (hasKillEvent) return true;
+  return (
+    exitCodesOfKill.includes(end.exitCode ?? 0) && killingProbe.test(probeMessage(context, pod))
+  );
 }
 
 /** Of a container that has ended, or that has restarted since. */
-function endCause(context: StatusContext, container: Container): Cause | undefined {
+function endCause(context: StatusContext, container: PodContainer): Cause | undefined {
   const { pod, status } = container;
-  const ended = valueAt(status, "state", "terminated");
-  const end = ended ?? valueAt(status, "lastState", "terminated");
-  const [reason, code] = [textAt(end, "reason"), numberAt(end, "exitCode")];
-  if (end === undefined || hasEndedWithNode(context, container, end)) return undefined;
+  const end = status.state?.terminated ?? status.lastState?.terminated;
+  if (!end || hasEndedWithNode(context, container, end)) return undefined;
+
   const subject = subjectOf(context, container);
-  const log = logOf(context, container, ended === undefined);
+  const isPrevious = !status.state?.terminated;
+  const log = logOf(context, container, isPrevious);
   const { logCommand } = log;
-  if (reason === "OOMKilled") return { ...memoryCause(context, container), logCommand };
-  if (reason === "StartError") {
+  if (end.reason === "OOMKilled") return { ...memoryCause(context, container), logCommand };
+  if (end.reason === "StartError") {
+    const cause = `${subject} cannot run its command`;
     const next = correctOr(context, log.next);
-    const detail = textAt(end, "message");
-    return { kind: "crash", cause: `${subject} cannot run its command`, detail, logCommand, next };
+    return { kind: "crash", cause, detail: end.message, logCommand, next };
   }
-  const probe = textAt(lastWarning(context.cluster, pod, ["Unhealthy"]), "message");
-  // A program can answer the kubelet's signal with any exit code.
-  const wasKilled = context.cluster
-    .in(namespaceOf(pod), "kills")
-    .some(
-      (event) =>
-        textAt(event, "involvedObject", "uid") === uidOf(pod) &&
-        textAt(event, "message").startsWith(`Container ${container.name} failed `) &&
-        timeOf(event) >= textAt(end, "startedAt"),
-    );
-  if (wasKilled || ([0, 137, 143].includes(code) && /^(Startup|Liveness) probe/.test(probe))) {
+  if (wasKilledByProbe(context, container, end)) {
     const cause = `${subject} fails its health check, and is restarted`;
-    return probeCause(context, container, cause, probe, ended === undefined);
+    return probeCause(context, container, cause, probeMessage(context, pod), isPrevious);
   }
-  const how = code === 0 ? "ends instead of running on" : `crashes with exit code ${code}`;
+  const how = end.exitCode
+    ? `crashes with exit code ${end.exitCode}`
+    : "ends instead of running on";
   return { kind: "crash", cause: `${subject} ${how}`, ...log };
 }
 
-function runningCause(context: StatusContext, container: Container): Cause | undefined {
-  const { cluster, entry } = context;
-  const { pod, status, spec } = container;
+/** An init container that must end. One with a `restartPolicy` is a sidecar. */
+function isStep({ pod, name, spec }: PodContainer): boolean {
+  const isInitContainer = (pod.spec?.initContainers ?? []).some((init) => init.name === name);
+  return isInitContainer && !spec?.restartPolicy;
+}
+
+/** How long the startup probe of a container may fail. 0 once it has passed. */
+function startupProbeSeconds({ status, spec }: PodContainer): number {
+  const probe = spec?.startupProbe;
+  if (status.started || !probe) return 0;
+  return (probe.failureThreshold ?? 0) * (probe.periodSeconds ?? 0);
+}
+
+/** How long a container may run before it is ready. */
+const allowedSeconds = ({ entry }: StatusContext, container: PodContainer): number =>
+  Math.max(
+    entry?.app.startSeconds ?? defaults.startSeconds,
+    isStep(container) ? stepSeconds : 0,
+    startupProbeSeconds(container),
+  );
+
+/** Of a container that runs, and is not ready. */
+function runningCause(context: StatusContext, container: PodContainer): Cause | undefined {
   const age = runningSeconds(context, container);
   if (age === undefined) return undefined;
   const log = logOf(context, container, false);
   const subject = subjectOf(context, container);
-  const probed = textAt(lastWarning(cluster, pod, ["Unhealthy"]), "message");
-  const isStep =
-    textAt(spec, "restartPolicy") === "" &&
-    objectsAt(pod, "spec", "initContainers").some(({ name }) => name === container.name);
-  const probe = valueAt(status, "started") === true ? {} : objectAt(spec, "startupProbe");
-  const allowedSeconds = Math.max(
-    entry?.app.startSeconds ?? defaults.startSeconds,
-    isStep ? stepSeconds : 0,
-    numberAt(probe, "failureThreshold") * numberAt(probe, "periodSeconds"),
-  );
-  if (age < allowedSeconds) {
-    const cause = `${subject} runs, and ${isStep ? "has not finished" : "is not ready"} yet`;
-    return { ...startingCause(cause, log.log && probed), next: `wait, or: ${log.next}` };
+  const probe = probeMessage(context, container.pod);
+  if (age < allowedSeconds(context, container)) {
+    const cause = `${subject} runs, and ${isStep(container) ? "has not finished" : "is not ready"} yet`;
+    return { ...startingCause(cause, log.log && probe), next: `wait, or: ${log.next}` };
   }
-  if (isStep)
-    return {
-      kind: "unready",
-      cause: `${subject} has started ${ageText(age)}, and does not finish`,
-      ...log,
-    };
+  if (isStep(container)) {
+    const cause = `${subject} has started ${ageText(age)}, and does not finish`;
+    return { kind: "unready", cause, ...log };
+  }
   const cause = `${subject} runs, but fails its health check`;
-  return probeCause(context, container, cause, probed, false);
+  return probeCause(context, container, cause, probe, false);
 }
 
-function containerCause(context: StatusContext, container: Container): Cause | undefined {
-  const { pod, status } = container;
-  if (valueAt(status, "ready") === true) return undefined;
-  const isLongAgo = (runningSeconds(context, container) ?? 0) > recentSeconds;
-  const cause =
-    waitingCause(context, container) ??
-    (isLongAgo ? undefined : endCause(context, container)) ??
-    runningCause(context, container);
-  return cause && ["crash", "unready"].includes(cause.kind)
-    ? withFullVolume(context, pod, cause)
-    : cause;
+function containerCause(context: StatusContext, container: PodContainer): Cause | undefined {
+  if (container.status.ready) return undefined;
+  const isEndLongAgo = (runningSeconds(context, container) ?? 0) > recentSeconds;
+  const ofEnd = isEndLongAgo ? undefined : endCause(context, container);
+  const cause = waitingCause(context, container) ?? ofEnd ?? runningCause(context, container);
+  const mayLackSpace = cause?.kind === "crash" || cause?.kind === "unready";
+  return mayLackSpace ? withFullVolume(context, container.pod, cause) : cause;
 }
+
+/** A pod on a lost node that keeps a volume from being attached for this pod. */
+function lostHolderOf({ cluster }: StatusContext, pod: Pod): Pod | undefined {
+  if (lastWarning(cluster, pod, ["FailedAttachVolume"]) === undefined) return undefined;
+  const claims = claimNamesOf(pod);
+  return cluster
+    .in(namespaceOf(pod), "pods")
+    .filter((holder) => claimNamesOf(holder).some((name) => claims.includes(name)))
+    .find((holder) => isOnLostNode(cluster, holder));
+}
+
+const preparationFaults = ["FailedMount", "FailedAttachVolume", "FailedCreatePodSandBox"];
 
 /** Of a pod on a working node whose containers have not started. Only events show the reason. */
-function preparationCause(context: StatusContext, pod: Json): Cause {
+function preparationCause(context: StatusContext, pod: Pod): Cause {
   const { cluster } = context;
-  const reasons = ["FailedMount", "FailedAttachVolume", "FailedCreatePodSandBox"];
-  const warning = lastWarning(cluster, pod, reasons);
-  const age = cluster.secondsSince(textAt(conditionOf(pod, "PodScheduled"), "lastTransitionTime"));
+  // Once a pod has its sandbox and its volumes, the warnings about them are outdated.
   const isPrepared = hasCondition(pod, "PodReadyToStartContainers");
-  const [detail, next] = [isPrepared ? "" : textAt(warning, "message"), describePod(pod)];
-  const holder = cluster
-    .in(namespaceOf(pod), "pods")
-    .filter((other) => claimNamesOf(other).some((name) => claimNamesOf(pod).includes(name)))
-    .find((other) => isOnLostNode(cluster, other));
-  if (holder !== undefined && !isPrepared && lastWarning(cluster, pod, ["FailedAttachVolume"]))
-    return { ...lostNodeCause(context, holder, [nodeNameOf(holder)]), detail };
+  const warning = isPrepared ? undefined : lastWarning(cluster, pod, preparationFaults);
+  const detail = warning?.message ?? "";
+  const holder = isPrepared ? undefined : lostHolderOf(context, pod);
+  if (holder) return { ...lostNodeCause(context, holder, [nodeNameOf(holder)]), detail };
+
+  const age = cluster.secondsSince(conditionOf(pod, "PodScheduled")?.lastTransitionTime);
+  const patience = detail === "" ? downloadSeconds : settlingSeconds;
+  if (age < patience) return startingCause("its pod starts", detail);
+
   const ofSecret = secretCause(context, pod, detail);
-  if (age < (detail === "" ? downloadSeconds : settlingSeconds))
-    return startingCause("its pod starts", detail);
   if (ofSecret !== undefined) return ofSecret;
-  if (detail !== "" && textAt(warning, "reason") === "FailedAttachVolume") {
-    const compare = `hybrid doctor --only attachments --stack ${context.stack}`;
-    return { kind: "volume", cause: "a volume cannot be attached", detail, next: compare };
+  if (detail === "" || warning?.reason === "FailedCreatePodSandBox")
+    return { kind: "unready", cause: "its pod does not start", detail, next: describePod(pod) };
+  if (warning?.reason === "FailedAttachVolume") {
+    const next = `hybrid doctor --only attachments --stack ${context.stack}`;
+    return { kind: "volume", cause: "a volume cannot be attached", detail, next };
   }
-  return detail === "" || textAt(warning, "reason") === "FailedCreatePodSandBox"
-    ? { kind: "unready", cause: "its pod does not start", detail, next }
-    : { kind: "volume", cause: "a volume cannot be mounted", detail, next };
+  return { kind: "volume", cause: "a volume cannot be mounted", detail, next: describePod(pod) };
+}
+
+function hasRestartedRecently(context: StatusContext, container: PodContainer): boolean {
+  const { lastState, restartCount } = container.status;
+  const age = runningSeconds(context, container) ?? Infinity;
+  if (lastState?.terminated?.reason === "OOMKilled") return age < recentSeconds;
+  return age < settlingSeconds && (restartCount ?? 0) >= repeatedRestarts;
 }
 
 /** Without a health check, a container that keeps failing is ready between its failures. */
-export function recentRestart(context: StatusContext, pod: Json): Cause | undefined {
-  return containersIn(pod).flatMap((container) => {
-    const { status } = container;
-    const age = runningSeconds(context, container) ?? Infinity;
-    const isOutOfMemory = textAt(status, "lastState", "terminated", "reason") === "OOMKilled";
-    const isRecent = isOutOfMemory
-      ? age < recentSeconds
-      : age < settlingSeconds && numberAt(status, "restartCount") >= 3;
-    return (isRecent ? endCause(context, container) : undefined) ?? [];
-  })[0];
+export function recentRestart(context: StatusContext, pod: Pod): Cause | undefined {
+  return containersIn(pod)
+    .filter((container) => hasRestartedRecently(context, container))
+    .flatMap((container) => endCause(context, container) ?? [])[0];
 }
 
 /** Why a pod that runs has last restarted, and how many seconds ago. */
 export const lastFault = (
   context: StatusContext,
-  pod: Json,
+  pod: Pod,
 ): (Cause & { readonly seconds: number }) | undefined =>
   containersIn(pod)
     .flatMap((container) => {
@@ -331,32 +382,39 @@ export const lastFault = (
       const cause = endCause(context, container);
       return cause ? { ...cause, seconds } : [];
     })
-    .toSorted((one, other) => one.seconds - other.seconds)[0];
+    .toSorted((a, b) => a.seconds - b.seconds)[0];
+
+/** The scheduler's words for a missing device, such as `nvidia.com/gpu`. */
+const lacksDevice = /Insufficient \S+\//;
 
 /** How long the scheduler's refusal of a new pod can be a part of a normal start. */
 function patienceSeconds(
   { cluster }: StatusContext,
-  pod: Json,
+  pod: Pod,
   { kind, detail = "" }: Cause,
 ): number {
   // A node offers its GPU once the driver is loaded.
-  if (/Insufficient \S+\//.test(detail)) return downloadSeconds;
+  if (lacksDevice.test(detail)) return downloadSeconds;
   // The pod that it replaces may still hold its place.
   const mayMakeRoom = cluster
     .in(namespaceOf(pod), "pods")
-    .some((one) => isDeleted(one) && !isOnLostNode(cluster, one));
+    .some((neighbor) => isDeleted(neighbor) && !isOnLostNode(cluster, neighbor));
   const isNewVolume = kind === "volume" && detail !== "";
   return mayMakeRoom || isNewVolume || kind === "device" ? settlingSeconds : 0;
 }
 
-function pendingCause(context: StatusContext, pod: Json): Cause {
+function pendingCause(context: StatusContext, pod: Pod): Cause {
   const cause = unscheduledCause(context, pod);
   const age = context.cluster.secondsSince(createdAt(pod));
   const patience = cause === undefined ? downloadSeconds : patienceSeconds(context, pod, cause);
   if (patience > 0 && age < patience)
     return startingCause("its pod waits for a node", cause?.detail ?? schedulerMessage(pod));
-  const other: Cause = { kind: "node", cause: "its pod gets no node", next: describePod(pod) };
-  return { detail: schedulerMessage(pod), ...(cause ?? other) };
+  const unexplained: Cause = {
+    kind: "node",
+    cause: "its pod gets no node",
+    next: describePod(pod),
+  };
+  return { detail: schedulerMessage(pod), ...(cause ?? unexplained) };
 }
 
 /**
@@ -364,13 +422,13 @@ function pendingCause(context: StatusContext, pod: Json): Cause {
  *
  * @param main the container whose cause comes before those of the others
  */
-export function podCause(context: StatusContext, pod: Json, main?: string): Cause | undefined {
+export function podCause(context: StatusContext, pod: Pod, main?: string): Cause | undefined {
   const { cluster } = context;
   if (isOnLostNode(cluster, pod)) return lostNodeCause(context, pod, [nodeNameOf(pod)]);
   const ofDisk = missingDiskCause(context, pod);
   if (ofDisk || isReady(pod) || !isActive(pod)) return ofDisk;
   if (nodeNameOf(pod) === "") return pendingCause(context, pod);
-  const causesOf = (containers: readonly Container[]): readonly Cause[] =>
+  const causesOf = (containers: readonly PodContainer[]): readonly Cause[] =>
     containers.flatMap((container) => containerCause(context, container) ?? []);
   const containers = containersIn(pod);
   const [ofMain] = causesOf(containers.filter(({ name }) => name === main));

@@ -28,7 +28,7 @@ function quotingProblems(report: Report): readonly Problem[] {
     .flatMap(({ problems }) => problems)
     .filter(isQuoting);
   const rank = ({ state }: Problem): number => Number(outcomeOf(state) !== "failure");
-  return all.toSorted((one, other) => rank(one) - rank(other));
+  return all.toSorted((a, b) => rank(a) - rank(b));
 }
 
 type Quote = Pick<Problem, "detail" | "lastLines">;
@@ -51,7 +51,7 @@ async function quoteOf(
     lastLines(api, { pod, log: query }, quotedLines),
     sleep(logMilliseconds, [], { ref: false }),
   ]);
-  return { ...quote, lastLines: lines.map((one) => safeLogLine(one, secrets)) };
+  return { ...quote, lastLines: lines.map((line) => safeLogLine(line, secrets)) };
 }
 
 /** Words of a log, with the keys of an entry that may mend it. */
@@ -92,13 +92,13 @@ function guessOf({ kind, entry }: Problem, lines: readonly string[]): string | u
 export async function withQuotes(api: ClusterReader, report: Report): Promise<Report> {
   const all = quotingProblems(report);
   const logged = all.filter(({ log }) => log).slice(0, maximumQuotes);
-  const chosen = all.filter((one) => Boolean(one.detail) || logged.includes(one));
+  const chosen = all.filter((problem) => Boolean(problem.detail) || logged.includes(problem));
   const namespaces = [...new Set(chosen.map(({ namespace = "" }) => namespace))];
   // One request for many namespaces, unless the role may read only some of them.
   const ofCluster = namespaces.length > maximumQuotes ? await listSecrets(api) : undefined;
   const formsIn = async (name: string) =>
     ofCluster
-      ? secretForms(ofCluster.filter((one) => namespaceOf(one) === name))
+      ? secretForms(ofCluster.filter((secret) => namespaceOf(secret) === name))
       : secretsIn(api, name);
   const secrets = new Map(namespaces.map((name) => [name, formsIn(name)]));
   const quoted = chosen.map(async (problem) => {
@@ -127,7 +127,7 @@ export async function withQuotes(api: ClusterReader, report: Report): Promise<Re
     };
   };
   const safe = <Own extends Subject>(subjects: readonly Own[]): readonly Own[] =>
-    subjects.map((one) => ({ ...one, problems: one.problems.map(safeProblem) }));
+    subjects.map((subject) => ({ ...subject, problems: subject.problems.map(safeProblem) }));
   const masked: Report = {
     ...report,
     nodes: safe(report.nodes),

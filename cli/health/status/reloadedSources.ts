@@ -1,4 +1,13 @@
-import { type Json, objectAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { containersOf, containerStatuses } from "../../../components/kubernetes/imagePulls";
+import type {
+  Container,
+  ContainerStatus,
+  Pod,
+  PodTemplate,
+  Volume,
+} from "../../../config/base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
+import { annotationOf } from "../../stack/cluster/objects";
 
 /* Which Secrets and ConfigMaps Reloader watches for a workload, and which containers read them. */
 
@@ -7,64 +16,83 @@ export interface Source {
   readonly name: string;
 }
 
+/** A Deployment, a StatefulSet or a DaemonSet. */
+type Reloadable = KubernetesObject & { readonly spec?: { readonly template?: PodTemplate } };
+
 const kinds = ["Secret", "ConfigMap"] as const;
 
-/** The keys by which a pod refers to each kind. */
-const referenceKeys = {
-  Secret: { variable: "secretKeyRef", variables: "secretRef", volume: "secret" },
-  ConfigMap: { variable: "configMapKeyRef", variables: "configMapRef", volume: "configMap" },
-} as const;
+const projectionsOf = (volume: Volume) => volume.projected?.sources ?? [];
 
-const containersIn = (pod: Json | undefined): readonly Json[] =>
-  ["initContainers", "containers"].flatMap((key) => objectsAt(pod, "spec", key));
+/** Each place at which a container can name a Secret. @param volumes those that it mounts */
+const secretReferences = (
+  { env, envFrom }: Container,
+  volumes: readonly Volume[],
+): readonly (string | undefined)[] => [
+  ...(env ?? []).map(({ valueFrom }) => valueFrom?.secretKeyRef?.name),
+  ...(envFrom ?? []).map(({ secretRef }) => secretRef?.name),
+  ...volumes.flatMap((volume) => [
+    volume.secret?.secretName,
+    ...projectionsOf(volume).map(({ secret }) => secret?.name),
+  ]),
+];
 
-function namesReadBy(pod: Json | undefined, container: Json, kind: Source["kind"]): string[] {
-  const keys = referenceKeys[kind];
-  const mounted = objectsAt(container, "volumeMounts").map((mount) => textAt(mount, "name"));
-  const volumes = objectsAt(pod, "spec", "volumes")
-    .filter((volume) => mounted.includes(textAt(volume, "name")))
-    .flatMap((volume) => [volume, ...objectsAt(volume, "projected", "sources")]);
-  return [
-    ...objectsAt(container, "env").map((entry) => valueAt(entry, "valueFrom", keys.variable)),
-    ...objectsAt(container, "envFrom").map((entry) => valueAt(entry, keys.variables)),
-    ...volumes.map((volume) => valueAt(volume, keys.volume)),
-  ].map((reference) => textAt(reference, "name") || textAt(reference, "secretName"));
+/** The same for a ConfigMap. */
+const configMapReferences = (
+  { env, envFrom }: Container,
+  volumes: readonly Volume[],
+): readonly (string | undefined)[] => [
+  ...(env ?? []).map(({ valueFrom }) => valueFrom?.configMapKeyRef?.name),
+  ...(envFrom ?? []).map(({ configMapRef }) => configMapRef?.name),
+  ...volumes.flatMap((volume) => [
+    volume.configMap?.name,
+    ...projectionsOf(volume).map(({ configMap }) => configMap?.name),
+  ]),
+];
+
+function namesReadBy(
+  pod: Pod | PodTemplate | undefined,
+  container: Container,
+  kind: Source["kind"],
+): readonly string[] {
+  const mounted = container.volumeMounts?.map(({ name }) => name) ?? [];
+  const volumes = pod?.spec?.volumes?.filter(({ name }) => mounted.includes(name)) ?? [];
+  const references = kind === "Secret" ? secretReferences : configMapReferences;
+  return references(container, volumes).flatMap((name) => name ?? []);
 }
 
-function reloadedNames(workload: Json, kind: Source["kind"]): readonly string[] {
-  const template = valueAt(workload, "spec", "template");
+function reloadedNames(workload: Reloadable, kind: Source["kind"]): readonly string[] {
+  const template = workload.spec?.template;
   const ofKind = `${kind.toLowerCase()}.reloader.stakater.com`;
   const [listKey, ...autoKeys] = [
     `${ofKind}/reload`,
     `${ofKind}/auto`,
     "reloader.stakater.com/auto",
   ] as const;
-  const own = objectAt(workload, "metadata", "annotations");
-  const hasOwn = [listKey, ...autoKeys].some((key) => key in own);
-  const annotations = hasOwn ? own : objectAt(template, "metadata", "annotations");
+  const hasOwn = [listKey, ...autoKeys].some(
+    (key) => key in (workload.metadata?.annotations ?? {}),
+  );
+  const annotated = hasOwn ? workload : template;
   const namesIn = (list: string): string[] => list.split(",").map((name) => name.trim());
-  const isAuto = autoKeys.some((key) => textAt(annotations, key) === "true");
+  const isAuto = autoKeys.some((key) => annotationOf(annotated, key) === "true");
   const read = isAuto
-    ? containersIn(template).flatMap((container) => namesReadBy(template, container, kind))
+    ? containersOf(template?.spec).flatMap((container) => namesReadBy(template, container, kind))
     : [];
   const excluded = namesIn(
-    textAt(own, `${kind.toLowerCase()}s.exclude.reloader.stakater.com/reload`),
+    annotationOf(workload, `${kind.toLowerCase()}s.exclude.reloader.stakater.com/reload`),
   );
-  return [...new Set([...namesIn(textAt(annotations, listKey)), ...read])].filter(
+  return [...new Set([...namesIn(annotationOf(annotated, listKey)), ...read])].filter(
     (name) => name !== "" && !excluded.includes(name),
   );
 }
 
 /** The objects that the annotations of a workload name, or select with `auto`. */
-export const reloadedSources = (workload: Json): readonly Source[] =>
+export const reloadedSources = (workload: Reloadable): readonly Source[] =>
   kinds.flatMap((kind) => reloadedNames(workload, kind).map((name) => ({ kind, name })));
 
 /** The statuses of the containers that read an object. */
-export function readersOf(pod: Json, { kind, name }: Source): readonly Json[] {
-  const readers = containersIn(pod)
+export function readersOf(pod: Pod, { kind, name }: Source): readonly ContainerStatus[] {
+  const readers = containersOf(pod.spec)
     .filter((container) => namesReadBy(pod, container, kind).includes(name))
-    .map((container) => textAt(container, "name"));
-  return ["initContainerStatuses", "containerStatuses"]
-    .flatMap((key) => objectsAt(pod, "status", key))
-    .filter((status) => readers.includes(textAt(status, "name")));
+    .map((container) => container.name);
+  return containerStatuses(pod).filter((status) => readers.includes(status.name));
 }

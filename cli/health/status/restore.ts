@@ -1,7 +1,6 @@
 import { recordName } from "../../../config/base/pulumi/restoreRun";
-import { valueAt } from "../../../config/base/json";
 import { steps } from "../../backups/loss/record";
-import { createdAt, findNamed } from "../../stack/cluster/objects";
+import { findNamed } from "../../stack/cluster/objects";
 import { daySeconds, limited, recreate, type StatusContext, up } from "./context";
 import type { ProblemKind, Report, Subject } from "./report";
 
@@ -11,10 +10,10 @@ const ofRestore: readonly ProblemKind[] = ["missing", "refused", "route", "backu
 /** During an unfinished restore, `hybrid up` and `hybrid replace-node` refuse to run, and only the restore releases what it holds back. */
 export function withRestore(context: StatusContext, report: Report): Report {
   const record = findNamed(context.cluster.lists.restores, recordName);
-  const hasEnded = record === undefined || valueAt(record, "data", steps.end) !== undefined;
+  const hasEnded = record === undefined || record.data?.[steps.end] !== undefined;
   if (hasEnded && !context.isRestoring) return report;
   const next = `hybrid restore --stack ${context.stack}`;
-  const advised = <One extends Subject>(subject: One): One => ({
+  const advised = <Own extends Subject>(subject: Own): Own => ({
     ...subject,
     problems: subject.problems.map((problem) => ({
       ...problem,
@@ -27,7 +26,13 @@ export function withRestore(context: StatusContext, report: Report): Report {
     })),
   });
   const wait = { kind: "restore", state: "pending", cause: "it has not ended", next } as const;
-  const problem = limited(context.cluster, wait, createdAt(record ?? null), "degraded", daySeconds);
+  const problem = limited(
+    context.cluster,
+    wait,
+    record?.metadata?.creationTimestamp,
+    "degraded",
+    daySeconds,
+  );
   const counts = { version: "", urls: [], readyPods: 0, wantedPods: 0 };
   return {
     ...report,

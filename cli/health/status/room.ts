@@ -1,4 +1,3 @@
-import { textAt } from "../../../config/base/json";
 import { volumeName } from "../../../config/model/apps/names";
 import { vendorOf } from "../../../config/model/nodes/topology";
 import { savedNameIn } from "../../../config/model/storage/sharedVolume";
@@ -32,12 +31,14 @@ export function roomInVolume(
   const object = findNamed(context.cluster.in(namespace, "claims"), claim);
   if (namespace === databaseNamespace)
     return "delete no file of PostgreSQL, and follow docs/runbooks/postgres-disk.md";
-  if (textAt(object, "spec", "storageClassName") === "local-path") return roomOnLocalPath;
+  if (object?.spec?.storageClassName === "local-path") return roomOnLocalPath;
   if (savedNameIn(claim))
     return "delete files in the share, or move it to a larger disk (docs/apps.md#a-share-on-a-machine)";
   const { entry } = context;
   if (entry?.app.volumesOn !== undefined) return roomOnMachine;
-  const directory = Object.keys(entry?.app.volumes ?? {}).find((one) => volumeName(one) === claim);
+  const directory = Object.keys(entry?.app.volumes ?? {}).find(
+    (path) => volumeName(path) === claim,
+  );
   return entry && directory
     ? `raise ${directory} in 'volumes' of hybrid:${entry.path}, then ${up(context)}`
     : "delete files, or enlarge the volume (docs/troubleshooting.md#volumes)";

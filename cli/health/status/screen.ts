@@ -30,14 +30,14 @@ const origins = { stack: "", external: "", cluster: "(no entry)", tenant: "(tena
 
 /** The worst of its parts, which is otherwise the oldest. */
 function backupText({ backups = [] }: ServiceStatus): string {
-  const has = (state: string): boolean => backups.some((one) => one.state === state);
+  const has = (state: string): boolean => backups.some((backup) => backup.state === state);
   if (has("failed")) return "backup FAILED";
   if (has("overdue")) return "backup OVERDUE";
   if (has("running") || backups.some(({ progress }) => progress)) return "backup running";
   if (!has("ok")) return has("continuous") ? "backup continuous" : "";
   const ages = backups
     .filter(({ state }) => state === "ok")
-    .map((one) => one.ageSeconds ?? Infinity);
+    .map((backup) => backup.ageSeconds ?? Infinity);
   return ages.includes(Infinity) ? "no backup yet" : `backup ${ageText(Math.max(...ages))}`;
 }
 
@@ -88,14 +88,14 @@ function problemSection(report: Report, title: string, isFailure: boolean): read
   return lines.length === 0 ? [] : ["", title, ...lines];
 }
 
+function diskTitle({ share, machine, namespace, name }: DiskUse): string {
+  if (share) return `share ${share}`;
+  if (machine) return `volumes on ${machine}`;
+  return namespace ? `${namespace}/${name}` : name;
+}
+
 const diskRow = (disk: DiskUse): readonly string[] => [
-  disk.share
-    ? `share ${disk.share}`
-    : disk.machine
-      ? `volumes on ${disk.machine}`
-      : disk.namespace
-        ? `${disk.namespace}/${disk.name}`
-        : disk.name,
+  diskTitle(disk),
   `${Math.floor(100 * shareOf(disk))} %`.padStart(5),
   `${sizeText(disk.usedBytes)} of ${sizeText(disk.sizeBytes)}`,
 ];
@@ -103,7 +103,7 @@ const diskRow = (disk: DiskUse): readonly string[] => [
 function diskSection({ disks, nodes, unmeasuredShares = [] }: Report): readonly string[] {
   if (disks.length === 0) return ["", "Disks: their use is unknown (docs/status.md#disks)"];
   const unknown = nodes.filter(
-    ({ name }) => !disks.some((one) => !one.namespace && one.name === name),
+    ({ name }) => !disks.some((disk) => !disk.namespace && disk.name === name),
   );
   return titledTable("\nDisks", [
     ...unknown.map(({ name }) => [name, "", "unknown"]),
@@ -120,7 +120,7 @@ const noteSection = (notes: Report["notes"]): readonly string[] => [
 function conclusion(report: Report): string {
   const own = subjectsOf(report).filter(isOfOwner);
   const counts = (["down", "missing", "degraded", "unknown", "starting", "pending"] as const)
-    .map((state) => [own.filter((one) => one.state === state).length, state] as const)
+    .map((state) => [own.filter((subject) => subject.state === state).length, state] as const)
     .filter(([count]) => count > 0)
     .map(([count, state]) => `${count} ${state}`);
   return counts.join(", ") || (report.unread.length > 0 ? "not fully checked" : "healthy");
@@ -138,7 +138,7 @@ export const statusScreen = (report: Report, isShort = false): string =>
           table(report.nodes.map(nodeRow)),
           ...serviceTable("Platform", report.platform),
           ...serviceTable("Applications", report.applications),
-          ...titledTable("\nModels", report.models?.map((one) => [one.name, one.state]) ?? []),
+          ...titledTable("\nModels", report.models?.map(({ name, state }) => [name, state]) ?? []),
           ...diskSection(report),
           ...runningSection(report),
         ]),

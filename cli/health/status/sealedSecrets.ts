@@ -1,4 +1,4 @@
-import type { Json } from "../../../config/base/json";
+import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import { nameOf, namespaceOf } from "../../stack/cluster/objects";
 import type { Note, ObjectStatus, Problem } from "./report";
 
@@ -8,7 +8,7 @@ const runbook = "docs/runbooks/rotate-secrets.md#a-sealedsecret-does-not-open";
 
 /** @param message of the controller, which has no reason in its condition */
 export function sealedSecretAdvice(
-  object: Json,
+  object: KubernetesObject,
   message: string,
 ): Pick<Problem, "kind" | "cause" | "impact" | "detail" | "next"> {
   const common = {

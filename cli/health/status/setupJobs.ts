@@ -1,5 +1,5 @@
 import { vaultNamespace } from "../../../components/vault/names";
-import { type Json, textAt } from "../../../config/base/json";
+import type { Job } from "../../../config/base/kubernetes/kinds/builtIn";
 import {
   annotationOf,
   conditionOf,
@@ -12,11 +12,11 @@ import { limited, recreate, type StatusContext } from "./context";
 import type { ObjectStatus, Problem } from "./report";
 
 /** The Job of the login repeats its steps without end, so only its age shows a failure. */
-function problemOf(context: StatusContext, job: Json): Problem {
+function problemOf(context: StatusContext, job: Job): Problem {
   const [name, kubectl] = [nameOf(job), `kubectl -n ${vaultNamespace}`];
   const common = { kind: "job", state: "degraded", namespace: vaultNamespace } as const;
   if (hasCondition(job, "Failed")) {
-    const detail = textAt(conditionOf(job, "Failed"), "message");
+    const detail = conditionOf(job, "Failed")?.message;
     const next = `${kubectl} delete job ${name} && ${recreate(context)}`;
     return { ...common, cause: "it has failed to configure Vault", detail, next };
   }

@@ -1,4 +1,33 @@
 import { ApiError, isNotFound } from "../../../components/kubernetes/connection";
+import type {
+  ConfigMap,
+  CronJob,
+  DaemonSet,
+  Deployment,
+  Event,
+  Job,
+  Lease,
+  Namespace,
+  Node,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  Pod,
+  Service,
+  StatefulSet,
+} from "../../../config/base/kubernetes/kinds/builtIn";
+import type { Certificate, Challenge } from "../../../config/base/kubernetes/kinds/certManager";
+import type {
+  PostgresCluster,
+  PostgresDatabase,
+} from "../../../config/base/kubernetes/kinds/cloudNativePg";
+import type { FluxObject } from "../../../config/base/kubernetes/kinds/flux";
+import type {
+  Gateway,
+  GatewayClass,
+  HttpRoute,
+} from "../../../config/base/kubernetes/kinds/gatewayApi";
+import type { KnativeService } from "../../../config/base/kubernetes/kinds/knative";
+import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import { recordName, recordNamespace } from "../../../config/base/pulumi/restoreRun";
 import { backupNamespace } from "../../../config/model/backups/server";
 import { type JsonObject, objectsAt } from "../../../config/base/json";
@@ -75,12 +104,52 @@ interface Reading extends Timing {
   readonly lacksLeases?: boolean;
 }
 
-type Lists = Readonly<Record<ListName, readonly JsonObject[]>>;
+/** The kind of the objects in each list. */
+interface Kinds {
+  nodes: Node;
+  namespaces: Namespace;
+  pods: Pod;
+  deployments: Deployment;
+  statefulSets: StatefulSet;
+  daemonSets: DaemonSet;
+  cronJobs: CronJob;
+  jobs: Job;
+  claims: PersistentVolumeClaim;
+  volumes: PersistentVolume;
+  warnings: Event;
+  kills: Event;
+  heartbeats: Lease;
+  systemLeases: Lease;
+  services: Service;
+  gateways: Gateway;
+  gatewayClasses: GatewayClass;
+  policies: KubernetesObject;
+  appDatabases: PostgresDatabase;
+  backupReports: ConfigMap;
+  restores: ConfigMap;
+  routes: HttpRoute;
+  certificates: Certificate;
+  challenges: Challenge;
+  databases: PostgresCluster;
+  knativeServices: KnativeService;
+  kustomizations: FluxObject;
+  helmReleases: FluxObject;
+  gitRepositories: FluxObject;
+  ociRepositories: FluxObject;
+  helmRepositories: FluxObject;
+  helmCharts: FluxObject;
+  buckets: FluxObject;
+}
+
+export type Lists = { readonly [List in ListName]: readonly Kinds[List][] };
 
 /** The objects of a cluster at one moment. */
 export class Snapshot {
   public readonly clocks: Clocks;
-  readonly #byNamespace = once((list: ListName) => groupBy(this.lists[list], namespaceOf));
+  readonly #byNamespace = once((list: ListName) => {
+    const objects: readonly KubernetesObject[] = this.lists[list];
+    return groupBy(objects, namespaceOf);
+  });
 
   public constructor(
     public readonly lists: Lists,
@@ -94,15 +163,15 @@ export class Snapshot {
     this.clocks = new Clocks(lists, time, reading);
   }
 
-  public in(namespace: string, list: ListName): readonly JsonObject[] {
-    return this.#byNamespace(list).get(namespace) ?? [];
+  public in<List extends ListName>(namespace: string, list: List): readonly Kinds[List][] {
+    return (this.#byNamespace(list).get(namespace) ?? []) as readonly Kinds[List][];
   }
 
   public readonly isOfTenant = (namespace: string): boolean =>
     labelOf(findNamed(this.lists.namespaces, namespace), tenantLabel) !== "";
 
-  /** Infinite for an empty timestamp. @param node whose clock has written it; by default the API server */
-  public secondsSince(timestamp: string, node?: string): number {
+  /** Infinite without a timestamp. @param node whose clock has written it; by default the API server */
+  public secondsSince(timestamp: string | undefined, node?: string): number {
     return this.clocks.secondsSince(timestamp, node);
   }
 }

@@ -1,7 +1,13 @@
-import { containersOf } from "../../../components/kubernetes/imagePulls";
 import { isReady } from "../../../components/kubernetes/readiness";
+import type {
+  DaemonSet,
+  Deployment,
+  Pod,
+  PodTemplate,
+  StatefulSet,
+} from "../../../config/base/kubernetes/kinds/builtIn";
+import type { PostgresCluster } from "../../../config/base/kubernetes/kinds/cloudNativePg";
 import { databaseLabel } from "../../../config/model/cluster/claimBackups";
-import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { sum } from "../../../config/base/sum";
 import {
   conditionOf,
@@ -29,78 +35,107 @@ import {
 import { type Problem, type ServiceStatus, type State, worstOf } from "./report";
 import type { Snapshot } from "./snapshot";
 
+/** `Cluster` is one of PostgreSQL, and `Pod` a static pod. */
+type WorkloadObject =
+  | { readonly kind: "Deployment"; readonly object: Deployment }
+  | { readonly kind: "StatefulSet"; readonly object: StatefulSet }
+  | { readonly kind: "DaemonSet"; readonly object: DaemonSet }
+  | { readonly kind: "Cluster"; readonly object: PostgresCluster }
+  | { readonly kind: "Pod"; readonly object: Pod };
+
 /** Something that keeps pods running. */
-export interface Workload {
-  /** `Cluster` is one of PostgreSQL, and `Pod` a static pod. */
-  readonly kind: "Deployment" | "StatefulSet" | "DaemonSet" | "Cluster" | "Pod";
+export type Workload = WorkloadObject & {
   readonly name: string;
   readonly namespace: string;
-  readonly object: Json;
   readonly wanted: number;
   /** Without those that have ended. */
-  readonly pods: readonly Json[];
-}
+  readonly pods: readonly Pod[];
+};
+
+/** A Deployment, a StatefulSet or a DaemonSet. */
+export type TemplatedWorkload = Exclude<Workload, { readonly kind: "Cluster" | "Pod" }>;
+
+export const hasTemplate = (workload: Workload): workload is TemplatedWorkload =>
+  workload.kind !== "Cluster" && workload.kind !== "Pod";
+
+export const templateOf = (workload: Workload): PodTemplate | undefined =>
+  hasTemplate(workload) ? workload.object.spec?.template : undefined;
+
+/** The nodes on which a DaemonSet should have a pod, and has none. */
+const unscheduledCount = ({ status }: DaemonSet): number =>
+  Math.max(0, (status?.desiredNumberScheduled ?? 0) - (status?.currentNumberScheduled ?? 0));
 
 export function workloadsIn(cluster: Snapshot, namespace: string): readonly Workload[] {
   const pods = cluster.in(namespace, "pods").filter((pod) => !isOfJob(pod) && !hasEnded(pod));
-  const isLost = (pod: Json): boolean => isOnLostNode(cluster, pod);
-  const selected = (object: Json): readonly Json[] =>
-    pods.filter((pod) => selects(valueAt(object, "spec", "selector"), pod));
+  const isLost = (pod: Pod): boolean => isOnLostNode(cluster, pod);
+  const selected = ({ spec }: Deployment | StatefulSet | DaemonSet): readonly Pod[] =>
+    pods.filter((pod) => selects(spec?.selector, pod));
   const workload = (
-    kind: Workload["kind"],
-    object: Json,
-    wanted: number,
-    own: readonly Json[],
-  ) => ({ kind, name: nameOf(object), namespace, object, wanted, pods: own });
-  const replicated = (kind: Workload["kind"], object: Json): Workload =>
-    workload(kind, object, numberAt(object, "spec", "replicas"), selected(object));
-  return [
-    ...cluster.in(namespace, "deployments").map((one) => replicated("Deployment", one)),
-    ...cluster
-      .in(namespace, "statefulSets")
-      .filter((one) => textAt(controllerOf(one), "kind") !== "Cluster")
-      .map((one) => replicated("StatefulSet", one)),
+    typed: WorkloadObject,
+    wanted: number | undefined,
+    own: readonly Pod[],
+  ): Workload => ({
+    ...typed,
+    name: nameOf(typed.object),
+    namespace,
+    wanted: wanted ?? 0,
+    pods: own,
+  });
+
+  const deployments = cluster
+    .in(namespace, "deployments")
+    .map((object) =>
+      workload({ kind: "Deployment", object }, object.spec?.replicas, selected(object)),
+    );
+  const statefulSets = cluster
+    .in(namespace, "statefulSets")
+    .filter((object) => controllerOf(object)?.kind !== "Cluster")
+    .map((object) =>
+      workload({ kind: "StatefulSet", object }, object.spec?.replicas, selected(object)),
+    );
+  const daemonSets = cluster.in(namespace, "daemonSets").map((object) => {
     // The pod of a node fails with it, and the node is reported.
-    ...cluster.in(namespace, "daemonSets").map((one) => {
-      const own = selected(one).filter((pod) => !isLost(pod));
-      const lacking =
-        numberAt(one, "status", "desiredNumberScheduled") -
-        numberAt(one, "status", "currentNumberScheduled");
-      return workload("DaemonSet", one, own.length + Math.max(0, lacking), own);
-    }),
-    ...pods
-      .filter((pod) => textAt(controllerOf(pod), "kind") === "Node" && !isLost(pod))
-      .map((pod) => workload("Pod", pod, 1, [pod])),
-    ...cluster.in(namespace, "databases").map((one) => {
-      const own = pods.filter((pod) => labelOf(pod, databaseLabel) === nameOf(one));
-      return workload("Cluster", one, numberAt(one, "spec", "instances"), own);
-    }),
-  ];
+    const own = selected(object).filter((pod) => !isLost(pod));
+    return workload({ kind: "DaemonSet", object }, own.length + unscheduledCount(object), own);
+  });
+  const staticPods = pods
+    .filter((pod) => controllerOf(pod)?.kind === "Node" && !isLost(pod))
+    .map((pod) => workload({ kind: "Pod", object: pod }, 1, [pod]));
+  const databases = cluster.in(namespace, "databases").map((object) => {
+    const own = pods.filter((pod) => labelOf(pod, databaseLabel) === nameOf(object));
+    return workload({ kind: "Cluster", object }, object.spec?.instances, own);
+  });
+  return [...deployments, ...statefulSets, ...daemonSets, ...staticPods, ...databases];
 }
 
 /** By namespace. */
 export const workloadsOf = (cluster: Snapshot): ReadonlyMap<string, readonly Workload[]> =>
   new Map(cluster.lists.namespaces.map(nameOf).map((name) => [name, workloadsIn(cluster, name)]));
 
-export const servingPods = (cluster: Snapshot, { pods }: Workload): readonly Json[] =>
+export const servingPods = (cluster: Snapshot, { pods }: Workload): readonly Pod[] =>
   pods.filter((pod) => isReady(pod) && isActive(pod) && !isOnLostNode(cluster, pod));
 
 /** The image of the container with this name, or else of the first one. */
-export function imageIn(podSpec: Json | undefined, container = ""): string {
-  const all = containersOf({ containers: valueAt(podSpec, "containers") ?? [] });
-  return textAt(all.find(({ name }) => name === container) ?? all[0], "image");
+export function imageIn(pod: Pod | PodTemplate | undefined, container = ""): string {
+  const all = pod?.spec?.containers ?? [];
+  return (all.find(({ name }) => name === container) ?? all[0])?.image ?? "";
 }
 
 /** The image that serves. During a failed update, that is the former one. */
 export function imageOf(cluster: Snapshot, workload: Workload, container = workload.name): string {
-  const [pod = valueAt(workload.object, "spec", "template") ?? workload.pods[0]] = servingPods(
-    cluster,
-    workload,
-  );
-  return imageIn(valueAt(pod, "spec"), container);
+  const [serving] = servingPods(cluster, workload);
+  return imageIn(serving ?? templateOf(workload) ?? workload.pods[0], container);
 }
 
 const endingSeconds = 300;
+
+/** Whether a workload was changed a moment ago, and its controller has not seen the change. */
+function hasUnseenChange(cluster: Snapshot, { kind, object }: Workload): boolean {
+  if (kind === "Cluster") return false;
+  const isSeen = (object.status?.observedGeneration ?? 0) === (object.metadata?.generation ?? 0);
+  const writes = object.metadata?.managedFields ?? [];
+  return !isSeen && writes.some(({ time }) => cluster.secondsSince(time) < endingSeconds);
+}
 
 /** Why a workload has fewer pods than it wants. */
 function shortageCause(context: StatusContext, workload: Workload): Cause {
@@ -111,8 +146,7 @@ function shortageCause(context: StatusContext, workload: Workload): Cause {
   const refusal =
     conditionOf(object, "ReplicaFailure") ?? lastWarning(cluster, object, ["FailedCreate"]);
   if (refusal !== undefined) {
-    const detail = textAt(refusal, "message");
-    return { kind: "refused", cause: "Kubernetes refuses its pods", detail, next };
+    return { kind: "refused", cause: "Kubernetes refuses its pods", detail: refusal.message, next };
   }
   const age = cluster.secondsSince(createdAt(object));
   // The operator of a database runs a Job before it creates a pod.
@@ -125,8 +159,7 @@ function shortageCause(context: StatusContext, workload: Workload): Cause {
   // The timestamp is the end of its grace period.
   const stuck = pods.find(
     (pod) =>
-      !isActive(pod) &&
-      cluster.secondsSince(textAt(pod, "metadata", "deletionTimestamp")) > endingSeconds,
+      !isActive(pod) && cluster.secondsSince(pod.metadata?.deletionTimestamp) > endingSeconds,
   );
   if (stuck)
     return {
@@ -134,15 +167,8 @@ function shortageCause(context: StatusContext, workload: Workload): Cause {
       cause: `its old pod does not end on ${nodeNameOf(stuck)}`,
       next: describePod(stuck),
     };
-  const isSeen =
-    kind === "Cluster" ||
-    numberAt(object, "status", "observedGeneration") === numberAt(object, "metadata", "generation");
-  const isChanging =
-    !isSeen &&
-    objectsAt(object, "metadata", "managedFields").some(
-      (one) => cluster.secondsSince(textAt(one, "time")) < endingSeconds,
-    );
-  if (ofJob || isChanging || age < settlingSeconds || !pods.every(isActive))
+  const isChanging = age < settlingSeconds || hasUnseenChange(cluster, workload);
+  if (ofJob || isChanging || !pods.every(isActive))
     return startingCause("its pod is being created or replaced");
   const detail = phaseOf(object);
   return { kind: "unready", cause: `${kind} ${name} lacks a pod`, detail, next };
@@ -167,7 +193,7 @@ function workloadProblem(context: StatusContext, workload: Workload): Problem | 
     if (cause.kind !== "starting") return { ...cause, namespace, state: failed };
     // Each new pod is young, so only the workload shows that none of them has become ready.
     const own = conditionOf(workload.object, workload.kind === "Cluster" ? "Ready" : "Available");
-    const since = textAt(own, "status") === "False" ? textAt(own, "lastTransitionTime") : "";
+    const since = own?.status === "False" ? own.lastTransitionTime : undefined;
     return limited(cluster, { ...cause, namespace, state: "starting" }, since, failed, daySeconds);
   }
   return serving.flatMap((pod): readonly Problem[] => {
@@ -201,11 +227,15 @@ export function healthOf(
   problemsOf = (workload: Workload): readonly Problem[] => workloadProblems(context, workload),
 ): Health {
   const all = [...workloads.flatMap(problemsOf), ...more];
-  const problems = [...new Map(all.map((one) => [`${one.state} ${one.cause}`, one])).values()];
+  const problems = [
+    ...new Map(all.map((problem) => [`${problem.state} ${problem.cause}`, problem])).values(),
+  ];
   const wantedPods = sum(workloads.map(({ wanted }) => wanted));
   return {
     readyPods: sum(
-      workloads.map((one) => Math.min(one.wanted, servingPods(context.cluster, one).length)),
+      workloads.map((workload) =>
+        Math.min(workload.wanted, servingPods(context.cluster, workload).length),
+      ),
     ),
     wantedPods,
     state: worstOf([...problems.map(({ state }) => state), wantedPods > 0 ? "ready" : atRest]),

@@ -1,5 +1,8 @@
-import { type Json, textAt } from "../../../config/base/json";
+import type { Lease } from "../../../config/base/kubernetes/kinds/builtIn";
 import { gatewayName, gatewayNamespace } from "../../../config/model/network/gatewayListeners";
+
+import { nameOf } from "../../stack/cluster/objects";
+import { renewalOf } from "../status/clocks";
 
 /** Cilium separates the namespace from the Service by a dot since 1.20.5, and by a hyphen before. */
 const leaseNames = new Set(
@@ -14,11 +17,9 @@ const leaseNames = new Set(
  *
  * @param leases the Lease objects in Cilium's namespace
  */
-export const announcingNode = (leases: readonly Json[]): string | undefined =>
+export const announcingNode = (leases: readonly Lease[]): string | undefined =>
   leases
-    .filter((lease) => leaseNames.has(textAt(lease, "metadata", "name")))
-    .toSorted((a, b) =>
-      textAt(b, "spec", "renewTime").localeCompare(textAt(a, "spec", "renewTime")),
-    )
-    .map((lease) => textAt(lease, "spec", "holderIdentity"))
-    .find((holder) => holder !== "");
+    .filter((lease) => leaseNames.has(nameOf(lease)))
+    .toSorted((a, b) => renewalOf(b).localeCompare(renewalOf(a)))
+    .map((lease) => lease.spec?.holderIdentity)
+    .find(Boolean);

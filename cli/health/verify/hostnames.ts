@@ -1,5 +1,6 @@
+import type { Gateway, HttpRoute } from "../../../config/base/kubernetes/kinds/gatewayApi";
 import { isStopped } from "../../../config/model/apps/stopped";
-import { type Json, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { type Json, valueAt } from "../../../config/base/json";
 import { covers, gatewayName, terminatesTls } from "../../../config/model/network/gatewayListeners";
 import { homeHostnames } from "../../../config/model/network/homeAccess";
 import { gatewayNames } from "../../../config/model/cluster/hostnames";
@@ -20,24 +21,22 @@ export interface Hostname {
 }
 
 export const textsAt = (object: Json, ...path: readonly string[]): readonly string[] =>
-  [valueAt(object, ...path)].flat().filter((one) => typeof one === "string");
+  [valueAt(object, ...path)].flat().filter((item) => typeof item === "string");
 
 /** The host names of the stack file, and those that the shared Gateway and its routes have besides. */
 export function hostnamesOf(
   settings: Settings,
-  gateway: Json | undefined,
-  routes: readonly Json[],
+  gateway: Gateway | undefined,
+  routes: readonly HttpRoute[],
 ): readonly Hostname[] {
   const { apps, inference, features = [] } = settings;
   const listeners = [
     ...gatewayNames(settings),
-    ...objectsAt(gateway, "spec", "listeners").flatMap((one) => textsAt(one, "hostname")),
+    ...(gateway?.spec?.listeners ?? []).flatMap(({ hostname }) => hostname ?? []),
   ];
   const routed = routes
-    .filter((route) =>
-      objectsAt(route, "spec", "parentRefs").some((one) => textAt(one, "name") === gatewayName),
-    )
-    .flatMap((route) => textsAt(route, "spec", "hostnames"))
+    .filter((route) => route.spec?.parentRefs?.some(({ name }) => name === gatewayName))
+    .flatMap((route) => route.spec?.hostnames ?? [])
     .filter((name) => listeners.some((listener) => covers(listener, name)));
   const services = [
     ...[...apps, inference].flatMap(({ hostname = [] }) => hostname),

@@ -55,7 +55,7 @@ function diagnosisOf(
   node: TalosNode,
   from: readonly TalosNode[],
 ): Diagnosis {
-  const views = from.map((one) => peersOf(looks, one) ?? []);
+  const views = from.map((source) => peersOf(looks, source) ?? []);
   const [former] = views.flatMap((peers) => formerEntry(peers, node) ?? []);
   if (former) {
     return {
@@ -74,7 +74,7 @@ function diagnosisOf(
   const isOffOr = own ? "" : `${node.name} is off, or `;
   const unlisted = views.some((peers) => !holderOf(peers, node))
     ? node
-    : from.find((one) => own !== undefined && !holderOf(own, one));
+    : from.find((source) => own !== undefined && !holderOf(own, source));
   if (unlisted) {
     return {
       cause: `${isOffOr}one of these nodes does not reach the discovery service (${discoveryPage})`,
@@ -110,9 +110,9 @@ function findingOf(
 
   // A request also succeeds outside the tunnel, and a worker forwards none.
   const whoseEntry = (test: (entry: Peer | undefined) => boolean): readonly TalosNode[] =>
-    nodes.filter((other) => {
-      const peers = peersOf(looks, other);
-      return other !== node && peers !== undefined && test(holderOf(peers, node));
+    nodes.filter((source) => {
+      const peers = peersOf(looks, source);
+      return source !== node && peers !== undefined && test(holderOf(peers, node));
     });
   const unaware = whoseEntry((entry) => entry === undefined);
   // Talos has no rule for the address of an unknown peer, whatever `allowDownPeerBypass` is.
@@ -124,8 +124,10 @@ function findingOf(
 
   if (!peersOf(looks, node)) return noTalosApi(node.name, directLook(looks, node)?.error ?? "");
   const own = measured.filter((look) => look.node === node || look.through === node);
-  const partners = nodes.filter((other) =>
-    own.some((look) => other !== node && look.peers && [look.node, look.through].includes(other)),
+  const partners = nodes.filter((partner) =>
+    own.some(
+      (look) => partner !== node && look.peers && [look.node, look.through].includes(partner),
+    ),
   );
   if (partners.length === 0) {
     const fix = "fix the other nodes first";

@@ -1,12 +1,7 @@
 import { images } from "../../../catalog/images";
 import { unprivileged } from "../../../components/workloads/unprivileged";
-import {
-  type Json,
-  type JsonObject,
-  mergeJson,
-  objectsAt,
-  textAt,
-} from "../../../config/base/json";
+import { type JsonObject, mergeJson } from "../../../config/base/json";
+import type { ContainerStatus, Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import { nameOf, phaseOf } from "../../stack/cluster/objects";
 import type { Diagnosis } from "./diagnosis";
 import { lifetimeSeconds, type NewObject, type Sandbox } from "./sandbox";
@@ -59,35 +54,37 @@ export const onNode = (nodeName: string): JsonObject => ({
   tolerations: [{ operator: "Exists" }],
 });
 
-const stateOf = (pod: Json | undefined, state: "waiting" | "terminated", key: string): string =>
-  textAt(objectsAt(pod, "status", "containerStatuses")[0], "state", state, key);
+/** The state of the only container. */
+const stateOf = (pod: Pod | undefined): ContainerStatus["state"] =>
+  pod?.status?.containerStatuses?.[0]?.state;
 
-export const lacksImage = (pod: Json | undefined): boolean =>
-  /^(ErrImage|ImagePull)/.test(stateOf(pod, "waiting", "reason"));
+export const lacksImage = (pod: Pod | undefined): boolean =>
+  /^(ErrImage|ImagePull)/.test(stateOf(pod)?.waiting?.reason ?? "");
 
 /** Creates a pod, and waits until it is as expected, has failed, or the time is over. @returns its last state */
 export async function startPod(
   sandbox: Sandbox,
   pod: NewObject,
-  isExpected: (pod: Json | undefined) => boolean,
-): Promise<Json | undefined> {
+  isExpected: (pod: Pod | undefined) => boolean,
+): Promise<Pod | undefined> {
   await sandbox.add("pods", pod);
   return sandbox.until(
     () => sandbox.get(sandbox.path("v1", `pods/${nameOf(pod)}`)),
-    (one) =>
-      isExpected(one) ||
-      phaseOf(one) === "Failed" ||
-      stateOf(one, "waiting", "reason") === "ErrImageNeverPull",
+    (current: Pod | undefined) =>
+      isExpected(current) ||
+      phaseOf(current) === "Failed" ||
+      stateOf(current)?.waiting?.reason === "ErrImageNeverPull",
   );
 }
 
 /** Why a pod does not run, in the words of the kubelet or the scheduler. */
-export async function obstacleOf(sandbox: Sandbox, pod: Json | undefined): Promise<string> {
+export async function obstacleOf(sandbox: Sandbox, pod: Pod | undefined): Promise<string> {
+  const state = stateOf(pod);
+  const ofStatus = [state?.terminated?.message, state?.waiting?.message, pod?.status?.message].find(
+    Boolean,
+  );
   const message =
-    stateOf(pod, "terminated", "message") ||
-    stateOf(pod, "waiting", "message") ||
-    textAt(pod, "status", "message") ||
-    (await sandbox.warningOf("Pod", nameOf(pod))) ||
+    (ofStatus ?? (await sandbox.warningOf("Pod", nameOf(pod)))) ||
     `the pod is ${phaseOf(pod) || "gone"} after ${sandbox.timeoutSeconds} s`;
   return message.trim().replaceAll(/\s+/g, " ");
 }

@@ -1,5 +1,5 @@
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, textAt } from "../../../config/base/json";
+import type { Node, Service } from "../../../config/base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../config/base/messageOf";
 import type { NodeSettings } from "../../../config/sections/settings";
 import { findNamed, nodeAddressOf } from "../../stack/cluster/objects";
@@ -30,7 +30,7 @@ export interface Probes {
 }
 
 /** The check `policy` closes `second`. */
-export const ports = { main: 8_080, second: 8_081 } as const;
+export const ports = { main: 8080, second: 8081 } as const;
 export const largeKiB = 256;
 
 const serverScript = `set -e; cd /www; echo "$NODE" >index.html
@@ -66,7 +66,7 @@ export const download = (url: string): readonly string[] => ["wget", "-qO", "/de
 async function startProbe(
   sandbox: Sandbox,
   node: NodeSettings,
-  object: Json | undefined,
+  object: Node | undefined,
   index: number,
 ): Promise<Probe | Finding> {
   if (object === undefined) {
@@ -83,7 +83,7 @@ async function startProbe(
     });
   }
   const [pod, hostPod] = [`node-${index}`, `host-${index}`];
-  const service = await sandbox.add("services", {
+  const service: Service = await sandbox.add("services", {
     apiVersion: "v1",
     kind: "Service",
     metadata: { name: pod },
@@ -93,17 +93,17 @@ async function startProbe(
     [
       serverPod(pod, node.name),
       podOf(hostPod, idle, { ...onNode(node.name), hostNetwork: true }),
-    ].map((one) => startPod(sandbox, one, isReady)),
+    ].map((manifest) => startPod(sandbox, manifest, isReady)),
   );
-  for (const one of pods.filter((candidate) => !isReady(candidate))) {
+  for (const unready of pods.filter((candidate) => !isReady(candidate))) {
     const noNetwork = {
       cause: "Cilium does not run on the node, or the node is overloaded",
       fix: `kubectl get pods --all-namespaces --field-selector spec.nodeName=${node.name}`,
     };
     return failed(
       node.name,
-      `starts no pod: ${await obstacleOf(sandbox, one)}`,
-      lacksImage(one) ? noImage : noNetwork,
+      `starts no pod: ${await obstacleOf(sandbox, unready)}`,
+      lacksImage(unready) ? noImage : noNetwork,
     );
   }
   try {
@@ -115,8 +115,8 @@ async function startProbe(
       node,
       nodeAddress,
       pod,
-      podAddress: textAt(pods[0], "status", "podIP"),
-      serviceAddress: textAt(service, "spec", "clusterIP"),
+      podAddress: pods[0]?.status?.podIP ?? "",
+      serviceAddress: service.spec?.clusterIP ?? "",
       mtuBytes: mtuOf(routes?.output ?? "", link?.output ?? ""),
       hostPod,
     };
@@ -133,13 +133,13 @@ export async function startProbes(
   sandbox: Sandbox,
   nodes: readonly NodeSettings[],
 ): Promise<Probes> {
-  const objects = await sandbox.list("/api/v1/nodes");
+  const objects: readonly Node[] = await sandbox.list("/api/v1/nodes");
   const all = await Promise.all(
     nodes.map((node, index) => startProbe(sandbox, node, findNamed(objects, node.name), index)),
   );
   return {
-    running: all.filter((one) => "pod" in one),
-    failures: all.filter((one) => "outcome" in one),
+    running: all.filter((result) => "pod" in result),
+    failures: all.filter((result) => "outcome" in result),
   };
 }
 

@@ -18,8 +18,8 @@ const maximumSubjectLength = 40;
 
 /** Joins the results that differ only in their subject, and passed. */
 function merged(results: readonly CheckResult[]): readonly CheckResult[] {
-  const groups = groupBy(results, (one) =>
-    one.outcome === "ok" ? `${one.check} ${one.seen}` : one,
+  const groups = groupBy(results, (result) =>
+    result.outcome === "ok" ? `${result.check} ${result.seen}` : result,
   );
   return [...groups.values()].map((group) => {
     const [first] = group;

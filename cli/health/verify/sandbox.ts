@@ -2,7 +2,8 @@ import { randomBytes } from "node:crypto";
 import { Duplex, PassThrough } from "node:stream";
 import type { Call } from "../../../components/kubernetes/connection";
 import { readsSecretsLabel } from "../../../components/secrets/serviceSecret";
-import { type Json, type JsonObject, textAt } from "../../../config/base/json";
+import type { JsonObject } from "../../../config/base/json";
+import type { Event, OwnerReference } from "../../../config/base/kubernetes/kinds/builtIn";
 import { NotYet, WaitTimeoutError } from "../../base/wait";
 import { createdAt, nameOf, newestBy, uidOf } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";
@@ -41,7 +42,7 @@ attempt() {
 export class Sandbox {
   public readonly name = `hybrid-verify-${randomBytes(3).toString("hex")}`;
   /** Makes Kubernetes delete an object outside of the namespace with it. */
-  public owner: JsonObject = {};
+  public owner: OwnerReference = {};
 
   public constructor(
     public readonly context: Pick<StackContext, "cluster" | "wait" | "interruption">,
@@ -63,9 +64,12 @@ export class Sandbox {
       metadata,
     });
     this.owner = { apiVersion: "v1", kind: "Namespace", name: this.name, uid: uidOf(created) };
-    for (const other of await this.list(namespaces, { labelSelector: sandboxLabel })) {
-      if (Date.parse(createdAt(created)) - Date.parse(createdAt(other)) > lifetimeSeconds * 1_000)
-        await this.remove(nameOf(other));
+    for (const namespace of await this.list(namespaces, { labelSelector: sandboxLabel })) {
+      if (
+        Date.parse(createdAt(created)) - Date.parse(createdAt(namespace)) >
+        lifetimeSeconds * 1_000
+      )
+        await this.remove(nameOf(namespace));
     }
     // The API server refuses pods until it exists.
     await this.until(() => this.get(this.path("v1", "serviceaccounts/default")), Boolean);
@@ -81,18 +85,18 @@ export class Sandbox {
     return `/${apiVersion === "v1" ? "api" : "apis"}/${apiVersion}/namespaces/${this.name}/${resource}`;
   }
 
-  public async create(path: string, body: NewObject): Promise<Json> {
+  public async create(path: string, body: NewObject): Promise<JsonObject> {
     this.context.interruption.throwIfAborted();
     return this.context.cluster.create(path, body);
   }
 
   /** Creates an object in the namespace. @param resource the plural of its kind */
-  public add(resource: string, object: NewObject): Promise<Json> {
+  public add(resource: string, object: NewObject): Promise<JsonObject> {
     return this.create(this.path(object.apiVersion, resource), object);
   }
 
   /** @returns undefined if the object or its kind does not exist */
-  public get(path: string): Promise<Json | undefined> {
+  public get(path: string): Promise<JsonObject | undefined> {
     return this.context.cluster.find(path);
   }
 
@@ -103,10 +107,9 @@ export class Sandbox {
   /** The message of the newest warning about an object; empty without one. */
   public async warningOf(kind: string, name: string): Promise<string> {
     const fieldSelector = `type=Warning,involvedObject.kind=${kind},involvedObject.name=${name}`;
-    const timeOf = (event: Json): string =>
-      textAt(event, "lastTimestamp") || textAt(event, "eventTime");
-    const events = await this.list(this.path("v1", "events"), { fieldSelector });
-    return textAt(newestBy(events, timeOf), "message").replaceAll(/\s+/g, " ");
+    const timeOf = (event: Event): string => event.lastTimestamp ?? event.eventTime ?? "";
+    const events: readonly Event[] = await this.list(this.path("v1", "events"), { fieldSelector });
+    return newestBy(events, timeOf)?.message?.replaceAll(/\s+/g, " ") ?? "";
   }
 
   /** Repeats `look` until its result is done, or the time is over. @returns the last result */

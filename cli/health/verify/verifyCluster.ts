@@ -1,4 +1,4 @@
-import { textAt } from "../../../config/base/json";
+import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../config/base/messageOf";
 import { once } from "../../base/once";
 import { isOfServer } from "../../stack/cluster/apiServers";
@@ -55,12 +55,12 @@ async function runChecks(
 /** Waits for the end of the namespace and of its volumes, which cost money. */
 async function leftovers(sandbox: Sandbox): Promise<readonly Finding[]> {
   const look = async (): Promise<readonly string[]> => {
-    const volumes = await sandbox.list("/api/v1/persistentvolumes");
+    const volumes: readonly PersistentVolume[] = await sandbox.list("/api/v1/persistentvolumes");
     const exists = (await sandbox.get(`/api/v1/namespaces/${sandbox.name}`)) !== undefined;
     return [
       ...(exists ? [`namespace/${sandbox.name}`] : []),
       ...volumes
-        .filter((volume) => textAt(volume, "spec", "claimRef", "namespace") === sandbox.name)
+        .filter((volume) => volume.spec?.claimRef?.namespace === sandbox.name)
         .map((volume) => `persistentvolume/${nameOf(volume)}`),
     ];
   };

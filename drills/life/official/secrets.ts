@@ -1,6 +1,6 @@
 import { printableLines } from "../../../cli/base/terminal/printable";
 import { safeLogLine, secretForms } from "../../../cli/health/pods/podText";
-import type { Json } from "../../../config/base/json";
+import type { Secret } from "../../../config/base/kubernetes/kinds/builtIn";
 import { maskedSecret } from "../../../config/base/pulumi/engineValues";
 import { type ExportedState, unwrapSecrets } from "../../../config/base/pulumi/state";
 
@@ -31,7 +31,7 @@ export class Secrets {
   readonly #forms = new Set<string>();
 
   /** @param objects of the kind Secret */
-  public addObjects(objects: readonly Json[]): void {
+  public addObjects(objects: readonly Secret[]): void {
     for (const form of secretForms(objects)) if (!isName(form)) this.#forms.add(form);
   }
 

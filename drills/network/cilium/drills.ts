@@ -1,4 +1,5 @@
 import { announcingNode } from "../../../cli/health/verify/announcingNode";
+import type { Lease } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { Drill } from "../../harness/drill";
 import { counted } from "../../grounds/daemons/mesh/network";
 import { applyIssuers, certificatesAreIssued } from "./certificates";
@@ -85,7 +86,8 @@ const flows: CiliumDrill = {
     await tryFlows(context, stage.flows);
     context.check("packets between the sites outside KubeSpan", await counted("clear"), 0);
     if (stage.example.settings.gateway.address === undefined) return;
-    const holder = announcingNode(await stage.client.list("coordination.k8s.io/v1", "Lease"));
+    const leases = await stage.client.list("coordination.k8s.io/v1", "Lease");
+    const holder = announcingNode(leases as readonly Lease[]);
     context.check(
       "'hybrid verify' finds the announcing node",
       stage.nodes.some(({ nodeName }) => nodeName === holder),

@@ -2,8 +2,8 @@ import type { ClusterMap } from "../../../cli/commands/map/model";
 import { clusterMap, mapPage } from "../../../cli/commands/map/page";
 import { openPorts } from "../../../cli/commands/map/ports";
 import { scenariosOf } from "../../../cli/commands/map/scenarios";
+import type { Node, Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import { totalEuros } from "../../../config/model/cost/bill";
-import type { Json } from "../../../config/base/json";
 import { failureImpact, failuresOf } from "../../../config/model/cluster/failureImpact";
 import { root } from "../../../config/base/root";
 import type { Settings } from "../../../config/sections/settings";
@@ -127,11 +127,11 @@ describe("the estimate", () => {
 
 describe("the map of a cluster", () => {
   const ready = (status: string) => [{ type: "Ready", status }];
-  const node = (name: string, status = "True"): Json => ({
+  const node = (name: string, status = "True"): Node => ({
     metadata: { name, labels: { site: name.slice(0, -2) } },
     status: { conditions: ready(status), allocatable: { memory: "4Gi" } },
   });
-  const pod = (name: string, nodeName: string, memory: string, kind = "ReplicaSet"): Json => ({
+  const pod = (name: string, nodeName: string, memory: string, kind = "ReplicaSet"): Pod => ({
     metadata: {
       name,
       namespace: "team",
@@ -150,7 +150,7 @@ describe("the map of a cluster", () => {
     pod("other", "vps-1", "2Gi"),
     pod("job", "vps-1", "1Gi", "Job"),
   ];
-  const mapWith = (...nodes: Json[]): ClusterMap =>
+  const mapWith = (...nodes: Node[]): ClusterMap =>
     clusterMap(stack("hybrid", { apps: [app("new", "vps")] }), {
       nodes: ["vps-0", "vps-1", "home-1"].map((name) => node(name)).concat(nodes),
       pods,

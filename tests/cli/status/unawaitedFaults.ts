@@ -2,6 +2,7 @@ import { selects } from "../../../cli/health/pods/podFit";
 import { platformParts } from "../../../cli/health/status/platformParts";
 import { claimNamesOf, nameOf, namespaceOf } from "../../../cli/stack/cluster/objects";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import type { Service } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { Settings } from "../../../config/sections/settings";
 import { ago, conditions, type StatusCluster } from "../../support/statusCluster";
 
@@ -133,7 +134,7 @@ export const faults: Readonly<Record<string, Fault>> = {
     api.set("pods", idOf(object), { metadata: { ownerReferences, labels: { "job-name": name } } });
   },
   services: throughPods(
-    (pod, service) => selects({ matchLabels: objectAt(service, "spec", "selector") }, pod),
+    (pod, service: Service) => selects({ matchLabels: service.spec?.selector ?? {} }, pod),
     failedPod,
   ),
   persistentvolumeclaims: throughPods(

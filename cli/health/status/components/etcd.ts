@@ -1,5 +1,5 @@
 import { isReady } from "../../../../components/kubernetes/readiness";
-import { type Json, textAt } from "../../../../config/base/json";
+import type { Lease } from "../../../../config/base/kubernetes/kinds/builtIn";
 import { ageText } from "../../../base/terminal/amounts";
 import { conditionOf, findNamed, hasCondition, labelOf } from "../../../stack/cluster/objects";
 import { leaseSeconds, renewalOf } from "../clocks";
@@ -15,10 +15,10 @@ export const kubernetesRow = "kubernetes";
 /** The API server of a node starts within this time after the node is ready. */
 const bootSeconds = 300;
 
-const hostOf = (lease: Json): string => labelOf(lease, "kubernetes.io/hostname");
+const hostOf = (lease: Lease): string => labelOf(lease, "kubernetes.io/hostname");
 
 /** A clock that is behind by less than `leaseSeconds` is not corrected, but it also delays the Lease of the kubelet. */
-function isCurrent(cluster: Snapshot, lease: Json, name: string): boolean {
+function isCurrent(cluster: Snapshot, lease: Lease, name: string): boolean {
   const age = cluster.secondsSince(renewalOf(lease), name);
   if (age < leaseSeconds) return true;
   const ofKubelet = cluster.secondsSince(
@@ -51,7 +51,7 @@ function memberFault({ cluster }: StatusContext, name: string): Problem | undefi
     return { ...common, cause: `etcd has lost its member on ${name}`, next };
   }
   if (stores === undefined || !isReady(node)) return undefined;
-  const readySince = textAt(conditionOf(node, "Ready"), "lastTransitionTime");
+  const readySince = conditionOf(node, "Ready")?.lastTransitionTime;
   return {
     ...common,
     state: cluster.secondsSince(readySince, name) < bootSeconds ? "starting" : "degraded",

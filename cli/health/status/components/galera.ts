@@ -1,5 +1,4 @@
 import { dnsNamespace, galeraName } from "../../../../components/dns/names";
-import { numberAt, textAt, valueAt } from "../../../../config/base/json";
 import { conditionOf } from "../../../stack/cluster/objects";
 import { lastWarning, type StatusContext, timeOf } from "../context";
 import type { Cause } from "../placementCause";
@@ -39,19 +38,19 @@ export function galeraLacksPod(cluster: Snapshot): boolean {
   return galera !== undefined && servingPods(cluster, galera).length < Math.max(1, galera.wanted);
 }
 
-const hasJoined = ({ server }: Member): boolean => valueAt(server, "started") === true;
+const hasJoined = ({ server }: Member): boolean => server?.started === true;
 
 /** After a kill, a pod also copies what it has missed. */
 const isCopying = (member: Member): boolean =>
   !hasJoined(member) &&
   member.cause?.kind !== "unready" &&
-  (member.cause?.kind !== "crash" || numberAt(member.server, "restartCount") < manyRestarts);
+  (member.cause?.kind !== "crash" || (member.server?.restartCount ?? 0) < manyRestarts);
 
 /** After a long copy, its pod has been unready for long. Only the last failure of the startup probe has the time. */
 function hasJustJoined({ cluster }: StatusContext, { pod, node }: Member): boolean {
-  const event = lastWarning(cluster, pod, ["Unhealthy"]) ?? {};
-  const isOfStart = textAt(event, "message").startsWith("Startup probe");
-  return isOfStart && cluster.secondsSince(timeOf(event), node) < settlingSeconds;
+  const event = lastWarning(cluster, pod, ["Unhealthy"]);
+  if (!event?.message?.startsWith("Startup probe")) return false;
+  return cluster.secondsSince(timeOf(event), node) < settlingSeconds;
 }
 
 /** The fault of a member while others serve. */
@@ -61,7 +60,7 @@ function memberCause(context: StatusContext, member: Member, isRedundant: boolea
   if (onlyWaits(member) && isCopying(member))
     return startingCause(`${name} copies the data of the other Galera nodes`);
   if (onlyWaits(member) && hasJoined(member)) {
-    const since = textAt(conditionOf(pod, "Ready"), "lastTransitionTime");
+    const since = conditionOf(pod, "Ready")?.lastTransitionTime;
     if (
       context.cluster.secondsSince(since, node) < settlingSeconds ||
       hasJustJoined(context, member)

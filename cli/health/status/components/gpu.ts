@@ -1,5 +1,5 @@
 import { isReady } from "../../../../components/kubernetes/readiness";
-import { type Json, textAt } from "../../../../config/base/json";
+import type { Node } from "../../../../config/base/kubernetes/kinds/builtIn";
 import { gpuLabelKey } from "../../../../config/model/nodes/labels";
 import { valueAt } from "../../../../config/base/values";
 import {
@@ -15,8 +15,8 @@ import type { Problem } from "../report";
 /** A node offers its GPU once the driver is loaded and the device plugin runs. */
 const driverSeconds = 600;
 
-const countOf = (node: Json, field: "capacity" | "allocatable"): number =>
-  Number(textAt(node, "status", field, gpuLabelKey));
+const countOf = (node: Node, field: "capacity" | "allocatable"): number =>
+  Number(node.status?.[field]?.[gpuLabelKey] ?? 0);
 
 /** Of a ready node that has `gpu` in the stack file. Only `hybrid:inference` installs what offers a GPU. */
 export function lostGpuProblem(
@@ -24,13 +24,13 @@ export function lostGpuProblem(
   name: string,
 ): Problem | undefined {
   const node = findNamed(cluster.lists.nodes, name);
-  const stated = settings.nodes.find((other) => other.name === name);
+  const stated = settings.nodes.find((candidate) => candidate.name === name);
   const wantsGpu =
     settings.inference.hostname !== undefined && valueAt(stated, "gpu") !== undefined;
   if (!wantsGpu || node === undefined || !isReady(node)) return undefined;
   const [known, offered] = [countOf(node, "capacity"), countOf(node, "allocatable")];
   if (offered > 0 && offered >= known) return undefined;
-  const readySince = textAt(conditionOf(node, "Ready"), "lastTransitionTime");
+  const readySince = conditionOf(node, "Ready")?.lastTransitionTime;
   // The kubelet also withdraws the GPU while a deployment replaces the plugin.
   const hasNewPlugin = cluster.lists.pods
     .filter((pod) => nodeNameOf(pod) === name && nameOf(pod).startsWith("nvidia-device-plugin"))

@@ -1,6 +1,12 @@
 import { containerStatuses } from "../../../../components/kubernetes/imagePulls";
-import { type Json, textAt } from "../../../../config/base/json";
-import { claimNamesOf, isActive, nameOf, nodeNameOf } from "../../../stack/cluster/objects";
+import type { ContainerStatus, Pod } from "../../../../config/base/kubernetes/kinds/builtIn";
+import {
+  claimNamesOf,
+  isActive,
+  nameOf,
+  namespaceOf,
+  nodeNameOf,
+} from "../../../stack/cluster/objects";
 import type { StatusContext } from "../context";
 import { isFull } from "../disks";
 import { type Cause, isOnLostNode, needsLostNode } from "../placementCause";
@@ -12,7 +18,7 @@ import { servingPods, type Workload } from "../workloads";
 /* What Galera and Vault share: each pod has a copy of the data, and a majority must work. */
 
 export interface Member {
-  readonly pod: Json;
+  readonly pod: Pod;
   readonly name: string;
   /** Empty while it has none. */
   readonly node: string;
@@ -20,7 +26,7 @@ export interface Member {
   /** Its node or its volume cannot be reached. */
   readonly isLost: boolean;
   /** The status of the server's container. */
-  readonly server: Json | undefined;
+  readonly server: ContainerStatus | undefined;
   /** Undefined if the server does not run. */
   readonly runningSeconds: number | undefined;
   /** Why the server is not ready, as for any application. */
@@ -39,7 +45,7 @@ export function membersOf(
     .map((pod) => {
       const node = nodeNameOf(pod);
       const server = containerStatuses(pod).find(({ name }) => name === container);
-      const startedAt = textAt(server, "state", "running", "startedAt");
+      const startedAt = server?.state?.running?.startedAt;
       const cause = podCause(context, pod, container);
       const findsNoNode = node === "" && ["node", "volume"].includes(cause?.kind ?? "");
       return {
@@ -49,7 +55,7 @@ export function membersOf(
         isServing: serving.includes(pod),
         isLost: isOnLostNode(cluster, pod) || (findsNoNode && needsLostNode(cluster, pod)),
         server,
-        runningSeconds: startedAt === "" ? undefined : cluster.secondsSince(startedAt, node),
+        runningSeconds: startedAt ? cluster.secondsSince(startedAt, node) : undefined,
         cause,
       };
     });
@@ -75,7 +81,7 @@ export const bringBack = (lost: readonly Member[]): string =>
 /** A server can stay ready on a full disk. */
 export function fullDiskCause(context: StatusContext, member: Member): Cause | undefined {
   const { pod, name, node } = member;
-  const namespace = textAt(pod, "metadata", "namespace");
+  const namespace = namespaceOf(pod);
   const hasFullDisk = context.cluster.disks.some(
     (disk) => disk.namespace === namespace && claimNamesOf(pod).includes(disk.name) && isFull(disk),
   );
@@ -87,7 +93,7 @@ export function fullDiskCause(context: StatusContext, member: Member): Cause | u
 export function generalCause({ name, cause, isLost }: Member): Cause | undefined {
   if (cause === undefined) return undefined;
   if (!isLost) return { ...cause, cause: `${name}: ${cause.cause}` };
-  const runbook = cause.next.includes("docs/") ? "" : " (docs/runbooks/lost-nodes.md)";
+  const runbook = cause.hasRunbook ? "" : " (docs/runbooks/lost-nodes.md)";
   return { ...cause, cause: `${name} is lost: ${cause.cause}`, next: `${cause.next}${runbook}` };
 }
 

@@ -1,8 +1,7 @@
 import { flavors } from "../../../../components/vault/flavors";
 import { vaultNamespace } from "../../../../components/vault/names";
-import { textAt, valueAt } from "../../../../config/base/json";
 import { hasCondition, labelOf, nameOf } from "../../../stack/cluster/objects";
-import { lastWarning, type StatusContext } from "../context";
+import { lastWarningText, type StatusContext } from "../context";
 import type { Cause } from "../placementCause";
 import { settlingSeconds, startingCause } from "../podCause";
 import type { Problem } from "../report";
@@ -27,8 +26,7 @@ import {
 const runbook = "docs/runbooks/vault.md";
 const kubectl = `kubectl -n ${vaultNamespace}`;
 
-const isUnsealed = ({ server, isLost }: Member): boolean =>
-  !isLost && valueAt(server, "ready") === true;
+const isUnsealed = ({ server, isLost }: Member): boolean => !isLost && server?.ready === true;
 
 const isYoung = ({ runningSeconds = 0 }: Member): boolean => runningSeconds < settlingSeconds;
 
@@ -51,7 +49,7 @@ function initializationStep({ cluster }: StatusContext): string {
 function sealCause(context: StatusContext, member: Member, all: readonly Member[]): Cause {
   const { unseal, flavor } = context.settings.vault;
   const { name } = member;
-  const isNew = !all.some((other) => isInitialized(context, other));
+  const isNew = !all.some((peer) => isInitialized(context, peer));
   if (unseal.by === "shamir") {
     const enter = `${kubectl} exec -it ${name} -- ${flavors[flavor].binary} operator unseal`;
     const [cause, step] = isNew
@@ -95,7 +93,7 @@ function ownCause(
 
 /** A server reads its certificate only at its start. The words are those of Go's TLS library. */
 const hasExpired = ({ cluster }: StatusContext, { pod }: Member): boolean =>
-  textAt(lastWarning(cluster, pod, ["Unhealthy"]), "message").includes("certificate has expired");
+  lastWarningText(cluster, pod, ["Unhealthy"]).includes("certificate has expired");
 
 function expiredCause(members: readonly Member[]): Cause {
   const next = `restart one after the other, such as: ${kubectl} delete pod ${members[0]?.name ?? ""} (${runbook}#the-certificate-has-expired)`;

@@ -35,7 +35,9 @@ export function referralProblem(
 ): Finding | undefined {
   const valuesOf = (type: string, name: string): string =>
     listed(
-      records.filter((one) => one.type === type && one.name === name).map(({ value }) => value),
+      records
+        .filter((record) => record.type === type && record.name === name)
+        .map(({ value }) => value),
     );
   const wanted = listed(servers.map(({ host, address }) => `${host} (${address})`));
   const diagnosis = {
@@ -137,7 +139,7 @@ export const delegation: ClusterCheck = {
     if (absent.length > 0) return absent;
     return inBatches(zones, async (zone) => {
       context.interruption.throwIfAborted();
-      const hasOwnParent = zones.some((other) => other !== zone && isWithin(zone, other));
+      const hasOwnParent = zones.some((parent) => parent !== zone && isWithin(zone, parent));
       const ofParent = hasOwnParent
         ? undefined
         : await parentProblem(zone, servers).catch((error: unknown) =>

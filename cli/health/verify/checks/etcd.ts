@@ -21,7 +21,8 @@ export const etcd: ClusterCheck = {
             .map(({ name }) => name)
             .toSorted()
             .join(", ");
-        const expected = namesOf(context.settings.nodes.filter(isControlPlane));
+        const stated = context.settings.nodes.filter(isControlPlane);
+        const expected = namesOf(stated);
         return Promise.all(
           controlPlanes.map(async ({ name, address: node }, index): Promise<Finding> => {
             // From outside the LAN, only another control plane reaches one at home.
@@ -36,7 +37,7 @@ export const etcd: ClusterCheck = {
               const members = namesOf(result.members);
               if (members === expected) return ok(name, "votes in etcd, which has a quorum");
               const removed = result.members.find(
-                (one) => !expected.split(", ").includes(one.name),
+                (member) => !stated.some((own) => own.name === member.name),
               );
               return failed(name, `expected the etcd members ${expected}, got ${members}`, {
                 cause: removed

@@ -1,6 +1,6 @@
 import { get } from "node:http";
 import { gatewayName, gatewayNamespace } from "../../../../components/gateway/gateway";
-import { objectsAt, textAt } from "../../../../config/base/json";
+import type { HttpRoute } from "../../../../config/base/kubernetes/kinds/gatewayApi";
 import { httpListener } from "../../../../config/model/network/gatewayListeners";
 import { topologyOf } from "../../../../config/model/nodes/topology";
 import { type Finding, ok } from "../../checks/check";
@@ -61,21 +61,18 @@ const isServed = ({ backend }: Request, { status, text }: Answer): boolean =>
 
 /** For each entry, its own pod and that of another node, at the other site if there is one. */
 const requestsTo = (address: string, entry: Probe, { running }: Probes): readonly Request[] => {
-  const others = running.filter((one) => one !== entry);
-  const other = others.find(({ node }) => node.site !== entry.node.site) ?? others[0];
-  return [entry, ...(other ? [other] : [])].map((backend) => ({ address, entry, backend }));
+  const others = running.filter((probe) => probe !== entry);
+  const remote = others.find(({ node }) => node.site !== entry.node.site) ?? others[0];
+  return [entry, ...(remote ? [remote] : [])].map((backend) => ({ address, entry, backend }));
 };
 
 async function refusalOf(sandbox: Sandbox, { pod }: Probe): Promise<string> {
-  const route = await sandbox.get(sandbox.path(gatewayApi, `httproutes/${pod}`));
-  const conditions = objectsAt(route, "status", "parents").flatMap((parent) =>
-    objectsAt(parent, "conditions"),
+  const route: HttpRoute | undefined = await sandbox.get(
+    sandbox.path(gatewayApi, `httproutes/${pod}`),
   );
+  const conditions = (route?.status?.parents ?? []).flatMap((parent) => parent.conditions ?? []);
   if (conditions.length === 0) return "no controller has accepted the route";
-  return textAt(
-    conditions.find(({ status }) => status === "False"),
-    "message",
-  );
+  return conditions.find(({ status }) => status === "False")?.message ?? "";
 }
 
 async function findingOf(
@@ -174,7 +171,7 @@ export const gateway: ClusterCheck = {
       requests.map(async (request) => {
         const answer = await sandbox.until(
           () => send(sandbox, request),
-          (one) => isServed(request, one),
+          (received) => isServed(request, received),
           routeSeconds,
         );
         return findingOf(context, request, answer);

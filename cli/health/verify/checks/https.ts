@@ -3,9 +3,9 @@ import { connect } from "node:net";
 import { networkInterfaces } from "node:os";
 import { rootCertificates } from "node:tls";
 import { isReady } from "../../../../components/kubernetes/readiness";
+import type { Certificate, Challenge } from "../../../../config/base/kubernetes/kinds/certManager";
 import { privateRoots } from "../../../../config/model/network/trustedRoots";
 import { contains } from "../../../../config/base/cidr";
-import type { Json } from "../../../../config/base/json";
 import {
   gatewayName,
   gatewayNamespace,
@@ -31,11 +31,11 @@ const timeoutSeconds = 15;
 /** Why the certificate of a name is not issued or not renewed. Undefined if it is, or has no order. */
 export function pendingReason(
   { name, isHomeOnly }: Omit<Hostname, "test">,
-  certificates: readonly Json[],
-  challenges: readonly Json[],
+  certificates: readonly Certificate[],
+  challenges: readonly Challenge[],
 ): string | undefined {
   const namespace = isHomeOnly ? homeNamespace : gatewayNamespace;
-  const own = certificates.filter((one) => namespaceOf(one) === namespace);
+  const own = certificates.filter((candidate) => namespaceOf(candidate) === namespace);
   const certificate = certificateOf(name, own);
   if (certificate === undefined) return undefined;
   const isLate = isRenewalLate(certificate, (time) => (Date.now() - Date.parse(time)) / 1_000);
@@ -112,7 +112,7 @@ export const https: ClusterCheck = {
         isInLan,
       });
       return (
-        worstOf(observations.map((one) => httpsVerdict(one, settings))) ??
+        worstOf(observations.map((observation) => httpsVerdict(observation, settings))) ??
         notChecked(name, "no node of the Gateway has joined", "hybrid up")
       );
     });

@@ -26,7 +26,7 @@ function looksThrough(
         list("KubeSpanPeerSpecs"),
         list("KubeSpanPeerStatuses"),
       ]);
-      const states = new Map(statuses.map((one) => [one["id"], textAt(one, "state")]));
+      const states = new Map(statuses.map((status) => [status["id"], textAt(status, "state")]));
       const peers = specs.map((spec) => ({
         key: textAt(spec, "id"),
         label: textAt(spec, "label"),
@@ -48,7 +48,9 @@ export const kubeSpan: ClusterCheck = {
       let cuts = 0;
       return context.sandbox.until(
         async () => {
-          const looks = await Promise.all(nodes.flatMap((one) => looksThrough(one, nodes, client)));
+          const looks = await Promise.all(
+            nodes.flatMap((node) => looksThrough(node, nodes, client)),
+          );
           cuts = hasCut(looks) ? cuts + 1 : 0;
           return meshVerdict(looks, context.settings.cluster.allowDownPeerBypass);
         },

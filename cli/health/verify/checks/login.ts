@@ -154,10 +154,10 @@ export const login: ClusterCheck = {
     // Authentik has an issuer for each client.
     const ofClients = await inBatches(
       logins.filter(({ issuer }) => issuer !== first.issuer),
-      async (one) =>
+      async (client) =>
         workingPod === undefined
           ? []
-          : discover(context, `client ${one.clientId}`, workingPod, one),
+          : discover(context, `client ${client.clientId}`, workingPod, client),
     );
     return [...ofNodes, ...ofClients, ...withoutPods(probes)];
   },

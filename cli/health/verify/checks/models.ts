@@ -47,8 +47,8 @@ async function askModel({
   const stored = (await list("tags")).toSorted((a, b) => numberAt(a, "size") - numberAt(b, "size"));
   const named =
     (name: string) =>
-    (one: Json): boolean =>
-      names.listedName(textAt(one, "name")) === names.listedName(name);
+    (model: Json): boolean =>
+      names.listedName(textAt(model, "name")) === names.listedName(name);
   const download = { cause: "its download runs or has failed", fix: "hybrid status" };
   const absent = settings.inference.models
     .filter(({ name }) => !stored.some(named(name)))

@@ -62,14 +62,16 @@ async function ask(
   );
   const statuses = protocols.map(({ statusOf }, index) => statusOf(outcomes[index]?.output ?? ""));
   const name = `${server.host} (${server.address})`;
-  const lost = protocols.filter((_, index) => statuses[index] === undefined).map((one) => one.name);
+  const lost = protocols
+    .filter((_, index) => statuses[index] === undefined)
+    .map((protocol) => protocol.name);
   if (lost.length > 0)
     return failed(
       node.name,
       `${name} does not answer pods by ${lost.join(" or ")}`,
       silent(node.name, server),
     );
-  const status = statuses.findLast((one) => one !== "NOERROR");
+  const status = statuses.findLast((answer) => answer !== "NOERROR");
   return status === undefined
     ? undefined
     : failed(node.name, `${name} does not serve ${zone}, got ${status}`, notServed(status));
@@ -92,7 +94,7 @@ export const nameServers: ClusterCheck = {
       const results = await Promise.all(
         servers.map((server) => ask(context.sandbox, probe, server, zone)),
       );
-      const problems = results.filter((one) => one !== undefined);
+      const problems = results.filter((result) => result !== undefined);
       return problems.length > 0
         ? problems
         : [ok(probe.node.name, `pods get answers from ${hosts} by UDP and TCP`)];

@@ -71,7 +71,7 @@ async function fromNode(
     const lost = targets.filter((_, index) => outcomes[index]?.isOk !== true);
     if (lost.length > 0)
       findings.push(failed(node.name, `${seen} ${namesOf(lost)}`, diagnosis(lost)));
-    targets = targets.filter((one) => !lost.includes(one));
+    targets = targets.filter((target) => !lost.includes(target));
   }
   if (findings.length > 0) return findings;
   const peers =
@@ -85,7 +85,7 @@ export const network: ClusterCheck = {
   run: async (context) => {
     const probes = await context.probes();
     return onEachNode(probes, async (from) => {
-      const others = probes.running.filter((one) => one !== from);
+      const others = probes.running.filter((probe) => probe !== from);
       return others.length > 0 ? fromNode(context, from, others) : [];
     });
   },

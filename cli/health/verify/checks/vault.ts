@@ -1,4 +1,4 @@
-import { isReady, readyConditionOf } from "../../../../components/kubernetes/readiness";
+import { isReady } from "../../../../components/kubernetes/readiness";
 import {
   externalSecretsApi,
   externalSecretSpec,
@@ -9,7 +9,8 @@ import {
   secretStoreNames,
 } from "../../../../components/secrets/serviceSecret";
 import { servicesMountOf } from "../../../../components/vault/external";
-import { textAt } from "../../../../config/base/json";
+import type { Secret } from "../../../../config/base/kubernetes/kinds/builtIn";
+import { conditionOf } from "../../../stack/cluster/objects";
 import { ok } from "../../checks/check";
 import type { ClusterCheck } from "../check";
 import { failed, notChecked } from "../diagnosis";
@@ -77,13 +78,14 @@ export const vault: ClusterCheck = {
       if (isReady(last)) continue;
       // The condition has a general text, and the event the response of Vault.
       const reason =
-        (await sandbox.warningOf(object.kind, entry)) || textAt(readyConditionOf(last), "message");
+        (await sandbox.warningOf(object.kind, entry)) ||
+        (conditionOf(last, "Ready")?.message ?? "");
       const seen = `cannot be ${verb}: ${reason || `no status after ${sandbox.timeoutSeconds} s`}`;
-      return [
-        failed(entry, seen, reason === "" ? noOperator : external ? noExternalVault : noVault),
-      ];
+      if (reason === "") return [failed(entry, seen, noOperator)];
+      return [failed(entry, seen, external ? noExternalVault : noVault)];
     }
-    if (textAt(await sandbox.get(sandbox.path("v1", `secrets/${entry}`)), "data", key) !== "") {
+    const secret: Secret | undefined = await sandbox.get(sandbox.path("v1", `secrets/${entry}`));
+    if (secret?.data?.[key]) {
       return [ok(entry, "a generated entry of Vault arrives as a Secret")];
     }
     const fix = `delete the entry ${servicesMountOf(settings.vault)}/${entry} in Vault, with its metadata`;

@@ -1,9 +1,14 @@
 import { charts } from "../../../../catalog";
 import { controlPlaneToleration } from "../../../../components/workloads/placement";
-import { datastoresByClass } from "../../../../config/model/storage/volumeClasses";
-import { type Json, type JsonObject, objectAt, textAt } from "../../../../config/base/json";
+import type {
+  OwnerReference,
+  PersistentVolumeClaim,
+  Pod,
+  StorageClass,
+} from "../../../../config/base/kubernetes/kinds/builtIn";
 import { hasSite, hasVendor } from "../../../../config/model/nodes/topology";
 import {
+  datastoresByClass,
   hcloudStorageClass,
   machineStorageClass,
   machinesWithVolumes,
@@ -53,8 +58,12 @@ function classesOf(settings: Settings): ReadonlyMap<string, Diagnosis> {
  * The classes retain their volumes. With a copy that deletes them, no disk stays at a vendor, however the run ends.
  * Of the annotations, the copy must not have that of the default class.
  */
-export function disposableCopy(original: JsonObject, name: string, owner: JsonObject): NewObject {
-  const annotations = Object.entries(objectAt(original, "metadata", "annotations")).filter(
+export function disposableCopy(
+  original: StorageClass,
+  name: string,
+  owner: OwnerReference,
+): NewObject {
+  const annotations = Object.entries(original.metadata?.annotations ?? {}).filter(
     ([key]) => !/(kubernetes\.io|helm\.sh|pulumi\.com)\//.test(key),
   );
   return {
@@ -66,16 +75,16 @@ export function disposableCopy(original: JsonObject, name: string, owner: JsonOb
   };
 }
 
-const noDriver = (storageClass: JsonObject): Diagnosis => ({
-  cause: `the provisioner ${textAt(storageClass, "provisioner")} does not run`,
+const noDriver = (storageClass: StorageClass): Diagnosis => ({
+  cause: `the provisioner ${storageClass.provisioner ?? ""} does not run`,
   fix: "kubectl get pods --all-namespaces",
 });
 
-const hasSucceeded = (pod: Json | undefined): boolean => phaseOf(pod) === "Succeeded";
+const hasSucceeded = (pod: Pod | undefined): boolean => phaseOf(pod) === "Succeeded";
 
 async function checkClass(
   sandbox: Sandbox,
-  original: JsonObject,
+  original: StorageClass,
   index: number,
   refusal: Diagnosis | undefined,
 ): Promise<Finding> {
@@ -112,7 +121,9 @@ async function checkClass(
     if (hasSucceeded(pod)) continue;
     const obstacle = await obstacleOf(sandbox, pod);
     if (lacksImage(pod)) return failed(subject, obstacle, noImage);
-    const claim = await sandbox.get(sandbox.path("v1", `persistentvolumeclaims/${claimName}`));
+    const claim: PersistentVolumeClaim | undefined = await sandbox.get(
+      sandbox.path("v1", `persistentvolumeclaims/${claimName}`),
+    );
     if (phaseOf(claim) !== "Bound") {
       const warning = await sandbox.warningOf("PersistentVolumeClaim", claimName);
       const seen = `a claim gets no volume: ${warning || obstacle}`;
@@ -128,7 +139,7 @@ async function checkClass(
         obstacle.includes("nodes are available") ? noNode : noDriver(original),
       );
     }
-    const node = textAt(pod, "spec", "nodeName");
+    const node = pod?.spec?.nodeName ?? "";
     const fix = `kubectl get pods --all-namespaces --field-selector spec.nodeName=${node}`;
     return phaseOf(pod) === "Failed"
       ? failed(subject, `a pod on ${node} cannot ${step} a file: ${obstacle}`, {
@@ -148,13 +159,14 @@ export const volumes: ClusterCheck = {
   title: "creating a volume of each class",
   run: async ({ sandbox, settings }) => {
     const expected = classesOf(settings);
-    const present = (await sandbox.list(storageClasses)).filter(
-      (one) =>
-        !nameOf(one).startsWith("hybrid-verify-") &&
-        one["provisioner"] !== "kubernetes.io/no-provisioner",
-    );
+    const classes: readonly StorageClass[] = await sandbox.list(storageClasses);
+    const present = classes
+      .filter((storageClass) => !nameOf(storageClass).startsWith("hybrid-verify-"))
+      .filter(({ provisioner }) => provisioner !== "kubernetes.io/no-provisioner");
     const findings = await Promise.all(
-      present.map((one, index) => checkClass(sandbox, one, index, expected.get(nameOf(one)))),
+      present.map((original, index) =>
+        checkClass(sandbox, original, index, expected.get(nameOf(original))),
+      ),
     );
     const missing = [...expected.keys()].filter((name) => !present.map(nameOf).includes(name));
     const notDeployed = { cause: "the last deployment is incomplete", fix: "hybrid up" };

@@ -7,7 +7,7 @@ export type PostgresCluster = CustomObject<{
     bootstrap: { recovery: { recoveryTarget: { backupID: string; targetTLI: string } } };
     imageName: string;
     instances: number;
-    plugins: { parameters: { serverName: string } }[];
+    plugins: { isWALArchiver: boolean; parameters: { serverName: string } }[];
     postgresql: {
       parameters: Record<string, string>;
       synchronous: { dataDurability: string; method: string; number: number };
@@ -47,6 +47,11 @@ export type PostgresRole = CustomObject<{
 export type PostgresBackup = CustomObject<{
   spec: { cluster: { name: string } };
   status: { error: string; phase: string; startedAt: string; stoppedAt: string };
+}>;
+
+/** A `ScheduledBackup` of postgresql.cnpg.io/v1. */
+export type ScheduledBackup = CustomObject<{
+  status: { error: string };
 }>;
 
 /** An `ObjectStore` of barmancloud.cnpg.io/v1. */
