@@ -1,6 +1,7 @@
 import { createReadStream } from "node:fs";
 import { createInterface } from "node:readline";
 import { addAbortSignal, type Readable, type Writable } from "node:stream";
+import { FixableError } from "../../../config/base/fixableError";
 import { bytesUpTo } from "../files/bytesUpTo";
 import { answerOf, type Dialog, promptDialog } from "./dialog";
 import { printableLines } from "./printable";
@@ -135,8 +136,8 @@ export class Terminal {
   public async requireConsent(question: string, { yes, otherwise }: Consent): Promise<void> {
     if (yes) this.show(`${question} yes`);
     else if (!(await this.confirm(question))) {
-      const fix = this.isInteractive ? "" : ". Fix: answer yes, or add --yes";
-      throw new Error(`not confirmed: ${otherwise}${fix}`);
+      const fix = this.isInteractive ? undefined : "answer yes, or add --yes";
+      throw new FixableError(`not confirmed: ${otherwise}`, fix);
     }
   }
 }

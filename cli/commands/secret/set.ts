@@ -60,14 +60,16 @@ function cleanValue(text: string, spec?: SecretSpec): string {
 
 /** The controller of Sealed Secrets crashes at its start with any other value. */
 function refuseUnusable(key: string, value: string): void {
-  const fix = "Fix: correct the file, or run 'hybrid secret generate --rotate'";
+  const fix = "correct the file, or run 'hybrid secret generate --rotate'";
   if (key === "sealingCertificate" && certifiedFingerprint(value) === undefined)
     throw new UsageError(
-      `${key}: expected the certificate of an RSA key in PEM, got other text. ${fix}`,
+      `${key}: expected the certificate of an RSA key in PEM, got other text`,
+      fix,
     );
   if (key === "sealingPrivateKey" && sealingKeysIn(value).length === 0)
     throw new UsageError(
-      `${key}: expected an unencrypted RSA private key in PEM, got other text. ${fix}`,
+      `${key}: expected an unencrypted RSA private key in PEM, got other text`,
+      fix,
     );
 }
 

@@ -63,26 +63,25 @@ function parseJson(text: string): unknown {
     const start = text.trimStart();
     if (!start.startsWith("{")) throw new PlanError("is not JSON", planCommand);
     const isStream = /^\{.*\}\n\{/.test(start);
-    throw new PlanError(
-      isStream
-        ? `is a stream of events. Fix: unset PULUMI_ENABLE_STREAMING_JSON_PREVIEW && ${planCommand}`
-        : `is incomplete, or contains other text besides the JSON. Fix: ${planCommand}`,
-    );
+    if (isStream)
+      throw new PlanError(
+        "is a stream of events",
+        `unset PULUMI_ENABLE_STREAMING_JSON_PREVIEW && ${planCommand}`,
+      );
+    throw new PlanError("is incomplete, or contains other text besides the JSON", planCommand);
   }
 }
 
 /** Rejects other JSON documents of the engine. */
 function rejectOtherDocuments(value: unknown): void {
   if (!isRecord(value)) throw new PlanError("is not a preview", planCommand);
-  const documents = [
-    [
-      "resourcePlans",
-      "is a saved plan. Fix: pass it with --saved-plan, in addition to the JSON plan",
-    ],
-    ["deployment", `is an exported state. Fix: ${planCommand}`],
-    ["checkpoint", `is a state file. Fix: ${planCommand}`],
-  ] as const;
-  for (const [key, message] of documents) if (key in value) throw new PlanError(message);
+  if ("resourcePlans" in value)
+    throw new PlanError(
+      "is a saved plan",
+      "pass it with --saved-plan, in addition to the JSON plan",
+    );
+  if ("deployment" in value) throw new PlanError("is an exported state", planCommand);
+  if ("checkpoint" in value) throw new PlanError("is a state file", planCommand);
 }
 
 function rejectSecrets(text: string, { config }: Preview): void {

@@ -181,11 +181,11 @@ export async function readFiles(
         if (target === undefined) terminal.print(lineOf(entry));
       }
     }
-    const fix = "Fix: choose a path from --list /, or another --at";
-    if (tops.length === 0) throw new Error(`${wanted}: is not in this backup. ${fix}`);
+    const fix = "choose a path from --list /, or another --at";
+    if (tops.length === 0) throw new FixableError(`${wanted}: is not in this backup`, fix);
     if (target === undefined) return;
     if (tops.some(({ type }) => type !== "file" && type !== "dir"))
-      throw new Error(`${wanted}: is a link or a special file. ${fix}`);
+      throw new FixableError(`${wanted}: is a link or a special file`, fix);
     const dump = ({ type, stored }: SnapshotEntry): Chunks =>
       type === "dir" ? restic("dump", `${id}:${stored}`, "/") : restic("dump", id, stored);
     await download(invocation, dump, tops, { wanted, target, total });
