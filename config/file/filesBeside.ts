@@ -1,7 +1,7 @@
 import path from "node:path";
 import { z } from "zod";
 import { bucketPaths } from "../sections/backup";
-import { removalFix, textFix } from "../problems/fix";
+import { removalFix, zoneFileFix } from "../problems/fix";
 import { isValid, parseZoneName } from "../sections/values/dnsNames";
 import { parseZoneFile } from "./zoneFile";
 import { formatValue, type Problem } from "../problems/problem";
@@ -87,7 +87,7 @@ export function withFilesBeside(directory: string, written: Entries): Resolved {
       problems.push({
         path: `dns.zones[${index}].file`,
         message: `expected at most ${formatCount(maximumZoneRecords)} record sets, got ${formatValue(file)} with ${formatCount(parsed.records.length)}`,
-        ...textFix(`remove records from ${file}; a wildcard can replace many`),
+        ...zoneFileFix(`remove records from ${file}; a wildcard can replace many`),
       });
       return zone;
     }

@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import path from "node:path";
-import { editFix, type Fix, textFix } from "../problems/fix";
+import { editFix, entryEditFix, type Fix, textFix } from "../problems/fix";
 import { nearest } from "../base/nearest";
 import { formatValue, type Problem } from "../problems/problem";
 import { formatCount } from "./yamlLimits";
@@ -55,7 +55,7 @@ function read(directory: string, name: string, maximumBytes: number): string | F
   const status = statSync(file);
   if (!status.isFile()) {
     const kind = status.isDirectory() ? "a directory" : "a special file";
-    const fix = editFix("name each file in an entry of its own");
+    const fix = entryEditFix("name each file in an entry of its own");
     return { message: `expected a file, got ${got}, which is ${kind}`, ...fix };
   }
   if (status.size > maximumBytes) {

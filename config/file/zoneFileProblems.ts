@@ -1,4 +1,4 @@
-import { type Remedy, remedyText, textFix } from "../problems/fix";
+import { type Remedy, remedyText, textFix, zoneFileFix } from "../problems/fix";
 import { quoteText } from "../sections/values/recordValues";
 import type { ZoneFileProblem } from "./zoneEntries";
 import type { FileRecord } from "./zoneFile";
@@ -74,7 +74,7 @@ function problemsOf({ zone, file }: ZoneSource, found: readonly ZoneFileProblem[
         path,
         label: `${file}, line ${line}`,
         message,
-        ...textFix(`in line ${line} of ${file}, ${fix}`),
+        ...zoneFileFix(`in line ${line} of ${file}, ${fix}`),
         ...(isWarning && { isWarning }),
       }));
   const rest = {

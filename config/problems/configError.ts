@@ -35,9 +35,8 @@ const editFirst =
 
 const lastFirst = "Edit from the end of the file: a removal changes later lines and indices.";
 
-const listEntryPath = /\d\]$/;
-const entryNamePath = /\d\]\.name$/;
-const zoneFilePath = /^dns\.zones\[\d+\]\.file$/;
+const removesEntry = ({ path, value }: Change): boolean =>
+  value === undefined && /\d\]$/.test(path);
 
 /** The change of a remedy that consists of nothing else. */
 function onlyChangeOf(remedy: Remedy): Change | undefined {
@@ -48,19 +47,14 @@ function onlyChangeOf(remedy: Remedy): Change | undefined {
 /** The entry of a list whose removal is the whole fix. */
 export function removedEntry(problem: Problem): string | undefined {
   const change = onlyChangeOf(remedyOf(problem));
-  if (change === undefined || change.value !== undefined) return undefined;
-  return listEntryPath.test(change.path) ? change.path : undefined;
+  return change !== undefined && removesEntry(change) ? change.path : undefined;
 }
 
-/**
- * Whether a fix may give other entries of a list, or other records of a zone file, another place. An edit is stated
- * in words, also by owners' code. So each edit of a whole entry, or of its name, counts as a possible removal.
- */
+/** Whether a fix may give other entries of a list, or other records of a zone file, another place. */
 function mayMoveEntries(problem: Problem): boolean {
-  const { path } = problem;
-  if (removedEntry(problem) !== undefined || zoneFilePath.test(path)) return true;
-  const concernsWholeEntry = listEntryPath.test(path) || entryNamePath.test(path);
-  return concernsWholeEntry && remedyOf(problem).kind === "edit";
+  const remedy = remedyOf(problem);
+  if (remedy.kind === "changes") return remedy.changes.some(removesEntry);
+  return remedy.kind !== "secret" && remedy.movesEntries === true;
 }
 
 /** Whether a printed command would rewrite a value that the engine has misread. */

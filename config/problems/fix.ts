@@ -16,8 +16,8 @@ export interface Change {
 export type Remedy =
   /** `pulumi config` or an edit makes the changes. `alternative` is another way, in words. */
   | { readonly kind: "changes"; readonly changes: readonly Change[]; readonly alternative?: string }
-  /** An edit of the stack file that no command makes, in words. */
-  | { readonly kind: "edit"; readonly edit: string }
+  /** An edit of the stack file that no command makes, in words. With `movesEntries`, later entries of a list can get other indices. */
+  | { readonly kind: "edit"; readonly edit: string; readonly movesEntries?: true }
   /** A secret to store: from a prompt, or from the file `from`. `before` is an earlier step, in words. */
   | {
       readonly kind: "secret";
@@ -26,8 +26,8 @@ export type Remedy =
       readonly before?: string;
       readonly isGenerated?: true;
     }
-  /** Anything else. It is printed as it is. */
-  | { readonly kind: "text"; readonly text: string };
+  /** Anything else. It is printed as it is. With `movesEntries`, later records of a zone file can get other lines. */
+  | { readonly kind: "text"; readonly text: string; readonly movesEntries?: true };
 
 /** The fields of a problem that state its fix: `{ path, message, ...settingFix(path, 3) }`. */
 export interface Fix {
@@ -104,6 +104,10 @@ export const removalFix = (path: string): Fix => changesFix([{ path }]);
 /** An edit in words, such as "add a control plane". File and line are printed before it. */
 export const editFix = (edit: string): Fix => fixOf({ kind: "edit", edit });
 
+/** An edit in words that can remove, merge or move entries of a list. The other fixes are then printed as edits too. */
+export const entryEditFix = (edit: string): Fix =>
+  fixOf({ kind: "edit", edit, movesEntries: true });
+
 /** Stores a secret. `key` includes its namespace. */
 export const secretFix = (
   key: string,
@@ -112,3 +116,6 @@ export const secretFix = (
 
 /** A step outside the stack file. */
 export const textFix = (text: string): Fix => fixOf({ kind: "text", text });
+
+/** An edit of a zone file, in words. It can move the later records of that file. */
+export const zoneFileFix = (text: string): Fix => fixOf({ kind: "text", text, movesEntries: true });

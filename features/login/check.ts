@@ -2,7 +2,13 @@ import { certificatesIn } from "../../config/model/network/trustedRoots";
 import { duplicates } from "../../config/checks/common/appEntries";
 import { rootProblems as fileProblems } from "../../config/checks/common/certificateAuthority";
 import { contains } from "../../config/base/cidr";
-import { editFix, placeholder, removalFix, settingFix } from "../../config/problems/fix";
+import {
+  editFix,
+  entryEditFix,
+  placeholder,
+  removalFix,
+  settingFix,
+} from "../../config/problems/fix";
 import { isAddress } from "../../config/model/cluster/hostnames";
 import { topologyOf } from "../../config/model/nodes/topology";
 import { formatValue, type Problem } from "../../config/problems/problem";
@@ -161,7 +167,7 @@ function bypasses({ entry, path, open = [] }: LoginOfApp): readonly Problem[] {
     .map((paths) => ({
       path: `${path}.routes`,
       message: `expected paths that need no login, got ${formatValue(paths)}, which would bypass the proxy`,
-      ...editFix(`remove the path, or list '${paths}' in 'login.open' at hybrid:${path}`),
+      ...entryEditFix(`remove the path, or list '${paths}' in 'login.open' at hybrid:${path}`),
     }));
 }
 

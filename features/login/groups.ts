@@ -1,4 +1,4 @@
-import { editFix, settingFix } from "../../config/problems/fix";
+import { editFix, entryEditFix, settingFix } from "../../config/problems/fix";
 import { nearest } from "../../config/base/nearest";
 import { formatValue, type Problem } from "../../config/problems/problem";
 import type { CoreSettings } from "../../config/sections/settings";
@@ -63,7 +63,11 @@ function personWarnings(
     const words = group.split(/[\s;]+/);
     if (words.every((word) => known.includes(word))) {
       return [
-        { path: at, message, ...editFix(`separate the groups by commas: ${words.join(", ")}`) },
+        {
+          path: at,
+          message,
+          ...entryEditFix(`separate the groups by commas: ${words.join(", ")}`),
+        },
       ];
     }
     // An application can read further groups from the token, so only a different case counts then.

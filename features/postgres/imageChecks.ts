@@ -1,4 +1,4 @@
-import { editFix, settingFix, textFix } from "../../config/problems/fix";
+import { entryEditFix, settingFix, textFix } from "../../config/problems/fix";
 import { nearest } from "../../config/base/nearest";
 import { formatValue, type Problem } from "../../config/problems/problem";
 import { images } from "./chart";
@@ -45,7 +45,7 @@ function extensionProblems({
     const meant = nearest(name, known);
     const message = `expected an extension that comes with PostgreSQL, pgvector or pgaudit, got ${formatValue(name)}, which the image lacks`;
     const edit = `remove ${name}, or name an image that has it (${ownImages})`;
-    const fix = meant === undefined ? editFix(edit) : settingFix(path, meant);
+    const fix = meant === undefined ? entryEditFix(edit) : settingFix(path, meant);
     return [{ path, message, ...fix, deployedAs: [[":Database::", database, name]] }];
   });
 }

@@ -4,7 +4,14 @@ import { hasValidRoles, runsWorkloadsAtHome } from "../../config/checks/common/c
 import { isOwnNetwork } from "../../config/checks/network/entryReachability";
 import { clusterServiceOn } from "../../config/checks/network/publishedPorts";
 import { contains, isNetwork, overlap, prefixLengthOf } from "../../config/base/cidr";
-import { editFix, type Fix, placeholder, removalFix, settingFix } from "../../config/problems/fix";
+import {
+  editFix,
+  entryEditFix,
+  type Fix,
+  placeholder,
+  removalFix,
+  settingFix,
+} from "../../config/problems/fix";
 import { scopeOf } from "../../config/model/dns/recordTargets";
 import { hasSite } from "../../config/model/nodes/topology";
 import { formatValue, type Problem } from "../../config/problems/problem";
@@ -133,14 +140,14 @@ function ownerProblems({ devices = [] }: Own, written: Written): readonly Proble
       `${key}.person`,
       `one of hybrid:login.people (${people.join(", ") || "none"})`,
       device.person,
-      () => editFix("remove the device, correct the name, or replace 'person' by 'role'"),
+      () => entryEditFix("remove the device, correct the name, or replace 'person' by 'role'"),
     );
   });
 }
 
 function identityProblems({ cidr, devices = [] }: Own): readonly Problem[] {
   const addAgain = (): Fix =>
-    editFix("remove the device, and add it again with 'hybrid device add'");
+    entryEditFix("remove the device, and add it again with 'hybrid device add'");
   const valuesOf = (field: "name" | "address" | "publicKey") =>
     devices.flatMap((device, index) =>
       device?.[field] === undefined

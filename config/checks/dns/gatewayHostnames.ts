@@ -1,4 +1,4 @@
-import { changesFix, editFix, removalFix } from "../../problems/fix";
+import { changesFix, editFix, entryEditFix, removalFix } from "../../problems/fix";
 import { featureHostnames, listenerHostnames } from "../../model/apps/apps";
 import { publicHostnames } from "../../model/network/homeAccess";
 import { managedZones } from "../../model/dns/managedZones";
@@ -70,7 +70,7 @@ export const gatewayHostnames: Check = (settings) => {
     const path = "gateway.hostnames";
     const sections = new Set(routed.map((route) => `hybrid:${route.path.replace(/\[.*/, "")}`));
     const message = `expected at most ${maximumHostnames} host names, got ${listeners.length}${listeners.length > hostnames.length ? ` with those of ${[...sections].join(", ")}` : ""}`;
-    const fix = editFix("replace host names by a wildcard below a zone of hybrid:dns");
+    const fix = entryEditFix("replace host names by a wildcard below a zone of hybrid:dns");
     problems.push({ path, message, ...fix });
   }
   const ports = network?.publishedPorts;

@@ -1,5 +1,5 @@
 import { readyMadeEntries } from "../../../catalog/apps/entries";
-import { editFix, settingFix } from "../../problems/fix";
+import { editFix, entryEditFix, settingFix } from "../../problems/fix";
 import { nearest } from "../../base/nearest";
 import { formatValue, type Problem } from "../../problems/problem";
 
@@ -43,7 +43,7 @@ export function unknownUse(app: string, written: string, sections: readonly stri
         ? "add 'database: postgres' to the application that needs one (docs/postgres.md)"
         : `use the section hybrid:${section} (docs/configuration.md)`;
     const message = `${got}; hybrid:${section} provides that`;
-    return { path, message, ...editFix(`remove hybrid:${app}, and ${way}`) };
+    return { path, message, ...entryEditFix(`remove hybrid:${app}, and ${way}`) };
   }
   const meant = meantEntry(name);
   if (meant !== undefined) {

@@ -1,4 +1,4 @@
-import { editFix, removalFix } from "../../problems/fix";
+import { entryEditFix, removalFix } from "../../problems/fix";
 import { type AppPort, featurePortsOf, publicPortsOf } from "../../model/apps/ports";
 import type { Problem } from "../../problems/problem";
 import { appsOf } from "../common/appEntries";
@@ -75,7 +75,7 @@ const firewallLimits: Check = (settings) => {
     problems.push({
       path: "network.publishedPorts",
       message: `expected at most ${maximumPorts} ports, got ${published.length}${ofApps.length > 0 ? " with those of hybrid:apps" : ""}; a Hetzner firewall has a limit of ${maximumRules} rules, of which the cluster needs ${maximumRules - maximumPorts}`,
-      ...editFix(
+      ...entryEditFix(
         "publish fewer ports, for example by serving HTTP names on the Gateway's port 443",
       ),
     });
@@ -85,13 +85,13 @@ const firewallLimits: Check = (settings) => {
     problems.push({
       path: "network.adminCidrs",
       message: `expected at most ${maximumNetworksPerRule} networks, got ${adminCidrs.length}; a rule of a Hetzner firewall has a limit of ${maximumNetworksPerRule} networks`,
-      ...editFix("merge entries of hybrid:network.adminCidrs"),
+      ...entryEditFix("merge entries of hybrid:network.adminCidrs"),
     });
   } else if (kubernetesClients > maximumNetworksPerRule) {
     problems.push({
       path: "network.kubernetesCidrs",
       message: `expected at most ${maximumNetworksPerRule} networks together with adminCidrs, got ${kubernetesClients}; a rule of a Hetzner firewall has a limit of ${maximumNetworksPerRule} networks`,
-      ...editFix("merge entries of hybrid:network.kubernetesCidrs"),
+      ...entryEditFix("merge entries of hybrid:network.kubernetesCidrs"),
     });
   }
   return problems;

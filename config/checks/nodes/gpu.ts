@@ -1,4 +1,4 @@
-import { editFix, placeholder, removalFix, settingFix } from "../../problems/fix";
+import { entryEditFix, placeholder, removalFix, settingFix } from "../../problems/fix";
 import { hostOf } from "../../model/nodes/topology";
 import { formatValue, type Problem } from "../../problems/problem";
 import { type Check, homeNodesOf } from "../common/check";
@@ -38,7 +38,7 @@ export const gpu: Check = (settings) => {
       problems.push({
         path: `${nodePath}.gpu.deviceId`,
         message: `expected a GTX 16, an RTX 20 or a later card (from ${firstTuringId}), got ${formatValue(deviceId)}; NVIDIA's open kernel modules cannot run it`,
-        ...editFix("use a card of docs/inference.md#supported-cards, or remove this node"),
+        ...entryEditFix("use a card of docs/inference.md#supported-cards, or remove this node"),
         deployedAs: [[":Pci::", `${node.name ?? ""}-gpu`, deviceId]],
       });
     }

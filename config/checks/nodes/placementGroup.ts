@@ -1,4 +1,4 @@
-import { editFix } from "../../problems/fix";
+import { entryEditFix } from "../../problems/fix";
 import { type Check, vpsNodesOf } from "../common/check";
 
 const maximumServers = 10;
@@ -11,7 +11,7 @@ export const placementGroup: Check = (settings) => {
     {
       path: "nodes",
       message: `expected at most ${maximumServers} VPS, got ${count}; a Hetzner placement group has a limit of ${maximumServers} servers`,
-      ...editFix("remove VPS nodes or choose larger server types"),
+      ...entryEditFix("remove VPS nodes or choose larger server types"),
     },
   ];
 };

@@ -1,4 +1,4 @@
-import { editFix, removalFix } from "../../problems/fix";
+import { editFix, entryEditFix, removalFix } from "../../problems/fix";
 import { type Json, textAt } from "../../base/json";
 import { isTypoOf, nearest } from "../../base/nearest";
 import { formatValue, type Problem } from "../../problems/problem";
@@ -31,7 +31,7 @@ function unknownKind({ kind }: Readonly<Record<string, unknown>>, at: string): r
   const message = `expected a document kind of Talos ${pluginLibrary.talos}, with which the provider reads patches, got ${formatValue(kind)}`;
   const fix =
     similar === undefined
-      ? editFix(`remove hybrid:${at}, or write it with the keys below machine and cluster`)
+      ? entryEditFix(`remove hybrid:${at}, or write it with the keys below machine and cluster`)
       : editFix(`set hybrid:${at}.kind to ${similar}`);
   return [{ path: `${at}.kind`, message, ...fix, deployedAs: undeployable }];
 }

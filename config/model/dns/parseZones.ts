@@ -1,4 +1,4 @@
-import { editFix, placeholder, removalFix, settingFix } from "../../problems/fix";
+import { entryEditFix, placeholder, removalFix, settingFix } from "../../problems/fix";
 import { formatValue, type Problem } from "../../problems/problem";
 import type { Settings } from "../../sections/settings";
 import type { ValidParts } from "../../sections/values/validParts";
@@ -106,7 +106,7 @@ function parseNameIn(
   return {
     path,
     message: `expected a name in the zone ${zone.name}, got ${formatValue(text)}`,
-    ...editFix(`move the record to its zone, or write its name relative to ${zone.name}`),
+    ...entryEditFix(`move the record to its zone, or write its name relative to ${zone.name}`),
   };
 }
 
@@ -160,7 +160,7 @@ export function parseZones(dns: DnsSettings): ParsedZones {
     if (first !== undefined) {
       const message = `expected each zone once, got ${formatValue(zone.name)}, which is also hybrid:${first.path}`;
       const fix = zone.records?.length
-        ? editFix(`move its records to hybrid:${first.path}.records, then remove this entry`)
+        ? entryEditFix(`move its records to hybrid:${first.path}.records, then remove this entry`)
         : removalFix(path);
       problems.push({ path: `${path}.name`, message, ...fix });
       continue;

@@ -1,4 +1,4 @@
-import { editFix, removalFix, settingFix } from "../../problems/fix";
+import { editFix, entryEditFix, removalFix, settingFix } from "../../problems/fix";
 import { formatValue, type Problem } from "../../problems/problem";
 import { gatewayConflicts, type GatewayNames } from "./gatewayConflicts";
 import { isWithin } from "../../sections/values/dnsNames";
@@ -40,7 +40,9 @@ const duplicateRecords: Rule = ({ records }) => {
       {
         path,
         message: `expected one entry for ${name} ${type}, got another one in addition to hybrid:${previous.path}`,
-        ...editFix(`move its values to hybrid:${previous.path}.values, then remove this entry`),
+        ...entryEditFix(
+          `move its values to hybrid:${previous.path}.values, then remove this entry`,
+        ),
       },
     ];
   });
@@ -89,7 +91,7 @@ const cnameRecords: Rule = (zone) =>
       const { name, path, values } = record;
       if (name === zone.name) {
         const message = `expected no CNAME at the zone apex, got one; it cannot exist next to SOA and NS records`;
-        return [{ path, message, ...editFix("replace it by A and AAAA records") }];
+        return [{ path, message, ...entryEditFix("replace it by A and AAAA records") }];
       }
       const others = [
         ...zone.records
@@ -193,7 +195,7 @@ const hiddenRecords: Rule = (zone, { zones }) => {
         {
           path,
           message,
-          ...editFix(`move it to hybrid:${child.path}.records, with the name "${name}."`),
+          ...entryEditFix(`move it to hybrid:${child.path}.records, with the name "${name}."`),
         },
       ];
     }

@@ -200,3 +200,17 @@ it("accepts equal records of a zone file without a fix", () => {
     { values: ["pages.example.net."] },
   ]);
 });
+
+describe("a fix that names a later entry of a list", () => {
+  const wiki = { name: "wiki", image: "ghcr.io/me/wiki:1.0.0", port: 70_000, site: "vps" };
+  const parse = (first: object) => () => parseSettings(ofStack({ apps: [first, wiki] }), "mine");
+
+  it("is an edit if another fix removes an earlier entry", () => {
+    expect(parse({ use: "openbao" })).toThrow("Edit from the end of the file");
+    expect(parse({ use: "openbao" })).not.toThrow("pulumi config set");
+  });
+
+  it("is a command if all entries stay", () => {
+    expect(parse({ use: "nothing-like-it" })).toThrow("pulumi config set");
+  });
+});
