@@ -21,13 +21,10 @@ export type UpInvocation = Invocation<{
 }>;
 
 /** @param undo runs if the command ends before the deployment */
-export async function run(
-  invocation: UpInvocation,
-  undo?: (cause: unknown) => void,
-): Promise<number> {
+export async function run(invocation: UpInvocation, undo?: () => void): Promise<number> {
   const { options, interruption } = invocation;
   const beforeDeployment = (error: unknown): never => {
-    undo?.(error);
+    undo?.();
     if (!interruption.aborted || error instanceof LeftoverError) throw error;
     throw new Error("interrupted: nothing was deployed", { cause: error });
   };

@@ -3,7 +3,6 @@ import path from "node:path";
 import { FixableError } from "../../../../config/base/fixableError";
 import { imagesIn } from "../../../../config/deployed/apps/images";
 import { imageVersion } from "../../../../config/model/images/version";
-import { messageOf } from "../../../../config/base/messageOf";
 import { readStackFile } from "../../../../config/file/stackFile";
 import { valueAt } from "../../../../config/base/values";
 import { exitCodes, UsageError } from "../../../base/command/exitCodes";
@@ -57,7 +56,7 @@ function write(
   const file = path.join(directory, name);
   const before = readFileSync(file);
   rewriteFile(file, edited);
-  return (cause: unknown): void => {
+  return (): void => {
     // The same run can add an address to the file.
     const now = readFileSync(file, "utf8");
     const former = updates.map(
@@ -69,12 +68,11 @@ function write(
       return;
     }
     rewriteFile(file, undone);
-    // The note explains a word of the text that follows it. That text can come from the engine, which passes on no fields.
-    const printsHybridUp = messageOf(cause).includes("hybrid up");
-    const instead = printsHybridUp
-      ? `. In place of 'hybrid up' below, run '${["hybrid app update", ...args].join(" ")}'`
-      : "";
-    progress.say(`${name} has its former versions again${instead}`);
+    // The error that follows can advise 'hybrid up', which would deploy the former versions.
+    const command = ["hybrid app update", ...args].join(" ");
+    progress.say(
+      `${name} has its former versions again. To try again, run '${command}', not 'hybrid up'`,
+    );
   };
 }
 
