@@ -1,12 +1,15 @@
-import { type Json, type JsonObject, objectsAt, textAt } from "../../config/base/json";
-import type { Container, ContainerStatus } from "../../config/base/kubernetes/kinds/builtIn";
+import type { Container, ContainerStatus, Pod } from "../../config/base/kubernetes/kinds/builtIn";
 
 /** The status of each container of a pod, in the order of their start. */
-export const containerStatuses = (pod: Json | undefined): readonly ContainerStatus[] =>
-  ["initContainerStatuses", "containerStatuses"].flatMap((key) => objectsAt(pod, "status", key));
+export const containerStatuses = (pod: Pod | undefined): readonly ContainerStatus[] => [
+  ...(pod?.status?.initContainerStatuses ?? []),
+  ...(pod?.status?.containerStatuses ?? []),
+];
 
-export const containersOf = (podSpec: Json | undefined): readonly Container[] =>
-  ["initContainers", "containers"].flatMap((key) => objectsAt(podSpec, key));
+export const containersOf = (podSpec: Pod["spec"]): readonly Container[] => [
+  ...(podSpec?.initContainers ?? []),
+  ...(podSpec?.containers ?? []),
+];
 
 /** How many failed downloads with this message of containerd show that an image is wrong. */
 function attemptsNeeded(message: string): number {
@@ -24,21 +27,21 @@ export class ImagePulls {
   readonly #containers = new Map<string, { reason: string; failures: number; isWrong: boolean }>();
 
   /** Call it every few seconds. @returns the wrong images of the pods */
-  public observe(pods: readonly Json[]): readonly string[] {
+  public observe(pods: readonly Pod[]): readonly string[] {
     return pods.flatMap((pod) =>
-      containersOf((pod as JsonObject)["spec"]).flatMap((container) => {
+      containersOf(pod.spec).flatMap((container) => {
         const status = containerStatuses(pod).find(({ name }) => name === container.name);
-        const key = `${textAt(pod, "metadata", "uid")}/${textAt(container, "name")}`;
-        return this.#isWrong(key, status) ? [textAt(container, "image")] : [];
+        const key = `${pod.metadata?.uid ?? ""}/${container.name ?? ""}`;
+        return this.#isWrong(key, status) ? [container.image ?? ""] : [];
       }),
     );
   }
 
-  #isWrong(key: string, status: Json | undefined): boolean {
-    const reason = textAt(status, "state", "waiting", "reason");
+  #isWrong(key: string, status: ContainerStatus | undefined): boolean {
+    const { reason = "", message = "" } = status?.state?.waiting ?? {};
     const seen = this.#containers.get(key) ?? { reason, failures: 0, isWrong: false };
     if (reason === "ErrImagePull" && seen.reason !== reason) {
-      const needed = attemptsNeeded(textAt(status, "state", "waiting", "message"));
+      const needed = attemptsNeeded(message);
       seen.failures = needed === Infinity ? 0 : seen.failures + 1;
       seen.isWrong = seen.failures >= needed;
     }

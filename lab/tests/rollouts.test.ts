@@ -143,7 +143,7 @@ describe.each([
     const limited = ofType("Release")
       .flatMap(objectsOf)
       .filter((object) =>
-        containersOf(valueAt(object, "spec", "template", "spec")).some(
+        containersOf(objectAt(object, "spec", "template", "spec")).some(
           (container) => valueAt(container, "resources", "limits", "cpu") !== undefined,
         ),
       );

@@ -22,7 +22,7 @@ const hasFailed = ({ state }: ContainerStatus): boolean =>
 
 /** Never true while MariaDB runs: a pod that is not ready may send or receive a state transfer, or answer reads. */
 function cannotStart(pod: Pod): boolean {
-  const statuses: readonly ContainerStatus[] = containerStatuses(pod);
+  const statuses = containerStatuses(pod);
   if (statuses.some(({ name, state }) => name === "mariadb" && state?.running)) return false;
   const conditions = pod.status?.conditions ?? [];
   return statuses.some(hasFailed) || conditions.some(({ reason }) => reason === "Unschedulable");

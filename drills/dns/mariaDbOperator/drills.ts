@@ -4,6 +4,7 @@ import { mariaDbSpec } from "../../../components/dns/mariaDb";
 import { dnsNamespace, galeraPrimary } from "../../../components/dns/names";
 import { Connection } from "../../../components/kubernetes/connection";
 import { containerStatuses } from "../../../components/kubernetes/imagePulls";
+import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import { configHashKey } from "../../../components/workloads/configHash";
 import { textAt, valueAt } from "../../../config/base/json";
 import { isReady } from "../../../components/kubernetes/readiness";
@@ -202,7 +203,7 @@ const update: Drill<RealNodeStage> = {
       await home.node.start();
       await context.eventually("a new pod runs, and is not ready", true, async () => {
         const pod = await podNamed(context, home.pod);
-        const runs = containerStatuses(pod).some(
+        const runs = containerStatuses(pod as Pod | undefined).some(
           (one) => one["name"] === "mariadb" && valueAt(one, "state", "running"),
         );
         return pod && old && uidOf(pod) !== uidOf(old) && runs && !isReady(pod);
@@ -223,7 +224,7 @@ const wrongVersion: Drill<RealNodeStage> = {
     const stuck = async () =>
       (await galeraPods(context))
         .filter((pod) =>
-          containerStatuses(pod).some((one) =>
+          containerStatuses(pod as Pod).some((one) =>
             textAt(one, "state", "waiting", "reason").includes("ImagePull"),
           ),
         )
