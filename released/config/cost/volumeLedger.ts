@@ -147,4 +147,3 @@ export function claimedVolumes(
   const unknown = ledger.incomplete.map((name) => `volumes that ${name} may claim`);
   return [...claimed, { billables: [], unknown }];
 }
-
