@@ -16,8 +16,10 @@ const privateKey = cel("-----BEGIN ([A-Z]+ )*PRIVATE KEY-----|AGE-SECRET-KEY-1")
 const isCredentialName = (name: string): string =>
   `${name}.matches(${credentialKey}) && !${name}.matches(${referenceKey})`;
 
-/** For the text of the entry `key` of a ConfigMap. */
-const holdsCredential = (text: string): string => `${text} != '' && (${isCredentialName("key")}
+/** CEL for whether the entry `key` of a ConfigMap, with this text, has a credential. */
+const credentialEntryExpression = (
+  text: string,
+): string => `${text} != '' && (${isCredentialName("key")}
   || ${text}.matches(${privateKey})
   || (key.lowerAscii().endsWith('.js') ? ${text}.matches(${codeLine})
     : ${text}.findAll(${candidates}).exists(one, !one.matches(${harmless}))))`;
@@ -32,7 +34,7 @@ export const credentials: Rule = {
   // Searching a ConfigMap of several hundred KiB costs more than the API server allows.
   failsOpen: true,
   findings: ({ object, containers }) => [
-    `${object}.?data.orValue({}).map(key, ${holdsCredential(`${object}.data[key]`)}, 'has a credential in data.' + key)`,
+    `${object}.?data.orValue({}).map(key, ${credentialEntryExpression(`${object}.data[key]`)}, 'has a credential in data.' + key)`,
     findingsOf(
       containers,
       "c",
