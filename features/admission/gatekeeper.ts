@@ -15,7 +15,7 @@ import {
 } from "./workloads";
 
 const workloads = workloadResources.flatMap(({ group, resources }) =>
-  resources.map((one) => `${group}/${one}`),
+  resources.map((resource) => `${group}/${resource}`),
 );
 const labelsOf = (object: string): string => `${object}.?metadata.?labels.orValue({})`;
 

@@ -25,7 +25,7 @@ export const usersOf = (
   requests: Received<"buckets">,
 ): readonly User[] => [
   ...appUsers(core),
-  ...contentsOf(requests).map((one) => ({ ...one, buckets: `${one.prefix}.*` })),
+  ...contentsOf(requests).map((content) => ({ ...content, buckets: `${content.prefix}.*` })),
 ];
 
 /** The users of a stack in which the feature is on. */

@@ -45,7 +45,7 @@ export function planBuckets(own: Buckets, core: CoreSettings, requests: Received
   const quotas = contentsOf(requests);
   const { labels, port } = serverPods;
   const url = urlOf(own);
-  const promisedGiB = Math.ceil(quotas.reduce((sum, one) => sum + one.sizeGiB, 0));
+  const promisedGiB = Math.ceil(quotas.reduce((sum, quota) => sum + quota.sizeGiB, 0));
   return {
     namespaces: [namespace],
     namespaceLabels: { [namespace]: { "pod-security.kubernetes.io/enforce": "restricted" } },

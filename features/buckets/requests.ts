@@ -13,7 +13,7 @@ export const serverName = "seaweedfs";
 export const serverPods = {
   namespace,
   labels: { "app.kubernetes.io/name": serverName },
-  port: 8_333,
+  port: 8333,
 } as const;
 
 export const serverAddress = `${serverName}.${namespace}.svc:${serverPods.port}`;

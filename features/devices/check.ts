@@ -54,7 +54,7 @@ function deviceProblems({ path, app }: Entry, core: Core): readonly Problem[] {
     ...(homeSiteOf(core)?.extensions ?? []),
     ...(machine?.extensions ?? extensions ?? []),
   ];
-  if (app.graphics !== true || drivers.some((one) => has.includes(one))) return [];
+  if (app.graphics !== true || drivers.some((driver) => has.includes(driver))) return [];
   const list = `${chosen.path}${machine ? ".machine" : ""}.extensions`;
   const message = `expected a graphics driver for '${app.name}', got ${formatValue(has)}`;
   const edit = `add siderolabs/i915 (Intel) or siderolabs/amdgpu (AMD) to hybrid:${list}, as in 'extensions: [siderolabs/i915]'. If ${name} is deployed, then run 'hybrid upgrade' in place of 'hybrid up'`;

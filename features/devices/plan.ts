@@ -118,7 +118,7 @@ export function planDevices(_: Devices, core: CoreSettings): Plan {
   if (apps.length === 0) return {};
   // The check demands `node` unless there is only one.
   const nodes = core.nodes
-    .filter((one) => one.site === "home" && isUntainted(one))
+    .filter((node) => node.site === "home" && isUntainted(node))
     .map(({ name }) => name)
     .filter((name) => apps.some(({ node = name }) => node === name));
   return {
@@ -127,7 +127,9 @@ export function planDevices(_: Devices, core: CoreSettings): Plan {
     prerequisites: [
       // An empty rule allows nothing.
       ciliumPolicy({ metadata, spec: { endpointSelector: {}, ingress: [{}], egress: [{}] } }),
-      ...onlyFor(apps.flatMap((app) => resourcesOf(app).map((one) => `${app.name} ${one}`))),
+      ...onlyFor(
+        apps.flatMap((app) => resourcesOf(app).map((resource) => `${app.name} ${resource}`)),
+      ),
     ],
     objects: [daemonSet(apps.flatMap(devicesOf), nodes.toSorted())],
     nodePatches: Object.fromEntries(nodes.map((name) => [name, { machine: { udev: { rules } } }])),

@@ -18,8 +18,8 @@ function obstacleOf({ app }: Entry): readonly [key: string, reason: string] | un
     : undefined;
 }
 
-function keyProblems(one: Entry, key: keyof CiKeys): readonly Problem[] {
-  const { path, entry } = one;
+function keyProblems(app: Entry, key: keyof CiKeys): readonly Problem[] {
+  const { path, entry } = app;
   const ci = entryOf(entry)?.ci;
   if (ci === undefined) {
     const actual = entry.use === undefined ? "no 'use'" : `'use: ${entry.use}'`;
@@ -30,7 +30,7 @@ function keyProblems(one: Entry, key: keyof CiKeys): readonly Problem[] {
   const isReplaced = variable in { ...entry.env, ...entry.secrets };
   const obstacle = isReplaced
     ? [variable, `your own ${variable}, which replaces its setup`]
-    : obstacleOf(one);
+    : obstacleOf(app);
   if (obstacle === undefined) return [];
   const [cause, reason] = obstacle;
   const edit = `remove '${cause}', or set '${key}: false'`;
@@ -48,9 +48,9 @@ export const checkGitlabCi: NonNullable<Feature<GitlabCi>["check"]> = (_, core, 
     isWarning: true,
   };
   return [
-    ...apps.flatMap((one) =>
+    ...apps.flatMap((app) =>
       (["runner", "registry"] as const)
-        .flatMap((key) => (one.app[key] === true ? keyProblems(one, key) : []))
+        .flatMap((key) => (app.app[key] === true ? keyProblems(app, key) : []))
         .slice(0, 1),
     ),
     ...others.map(({ path }) => ({

@@ -78,7 +78,7 @@ function planRunner(own: GitlabCi, core: CoreSettings, { hostnames, site }: CiAp
       ...guards,
       networkPolicy(jobsNamespace, core),
       networkPolicy(runnerNamespace, core, [
-        { toEntities: ["kube-apiserver"], toPorts: [tcp(6_443)] },
+        { toEntities: ["kube-apiserver"], toPorts: [tcp(6443)] },
       ]),
     ],
     objects: runnerObjects(own, { url, site }, rootsFor(url, core)),

@@ -28,13 +28,13 @@ export interface RunnerFacts {
 }
 
 function resources(own: GitlabCi) {
-  const entries = Object.entries(containerSizes(own)).flatMap(([container, one]) => {
+  const entries = Object.entries(containerSizes(own)).flatMap(([container, containerSize]) => {
     const prefix = container === "build" ? "" : `${container}_`;
     const diskGiB = container === "build" ? own.diskGiB : 1;
     return [
-      [`${prefix}cpu_request`, `${one.requestMillicores}m`],
-      [`${prefix}memory_request`, `${one.requestMiB}Mi`],
-      [`${prefix}memory_limit`, `${one.limitMiB}Mi`],
+      [`${prefix}cpu_request`, `${containerSize.requestMillicores}m`],
+      [`${prefix}memory_request`, `${containerSize.requestMiB}Mi`],
+      [`${prefix}memory_limit`, `${containerSize.limitMiB}Mi`],
       [`${prefix}ephemeral_storage_request`, "100Mi"],
       [`${prefix}ephemeral_storage_limit`, `${diskGiB}Gi`],
     ] as const;

@@ -10,7 +10,9 @@ export const guardName = "hybrid-gitops";
 /** The controllers that apply the repository. These are their ServiceAccounts and their field managers. */
 const appliers = ["kustomize-controller", "helm-controller"];
 const users = appliers.map((name) => `system:serviceaccount:${flux.namespace}:${name}`);
-const releases = [...Object.values(charts), flux].map((one) => `${one.namespace}/${one.release}`);
+const releases = [...Object.values(charts), flux].map(
+  (chart) => `${chart.namespace}/${chart.release}`,
+);
 const list = (texts: readonly string[]): string => JSON.stringify(texts);
 
 const variables = {

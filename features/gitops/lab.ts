@@ -51,13 +51,13 @@ const strictDefinitions = (annotations: JsonObject): readonly ApiObject[] =>
   Object.entries(specs).flatMap(([type, spec]) => {
     const [apiVersion = "", kind = ""] = type.split(" ");
     const status = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
-    return definitions(apiVersion, "Namespaced", kind).map((one) => {
+    return definitions(apiVersion, "Namespaced", kind).map((definition) => {
       const schema = { openAPIV3Schema: fields({ spec }, { status }) };
       const version = { name: "v1", served: true, storage: true, subresources: { status: {} } };
       return {
-        ...one,
-        metadata: { ...one.metadata, annotations },
-        spec: { ...objectAt(one, "spec"), versions: [{ ...version, schema }] },
+        ...definition,
+        metadata: { ...definition.metadata, annotations },
+        spec: { ...objectAt(definition, "spec"), versions: [{ ...version, schema }] },
       };
     });
   });
@@ -78,7 +78,11 @@ export function access({
     kind: "ClusterRoleBinding",
     metadata: { name },
     roleRef: { apiGroup: rbacGroup, kind: "ClusterRole", name: role },
-    subjects: names.map((one) => ({ kind: "ServiceAccount", name: one, namespace })),
+    subjects: names.map((accountName) => ({
+      kind: "ServiceAccount",
+      name: accountName,
+      namespace,
+    })),
   });
   const rule = (apiGroups: string[], resources: string[], verbs: string[]): Json => ({
     apiGroups,

@@ -17,11 +17,11 @@ import { namespace, secretName } from "./chart";
 
 export const mirrorName = "harbor-mirror";
 export const mirrorLabels = { "app.kubernetes.io/name": mirrorName } as const;
-export const mirrorPort = 8_080;
+export const mirrorPort = 8080;
 const mirrorSize = size(5, 16, 64);
 
 /** The port after those of the ready-made registry. */
-const nodePort = 30_055;
+const nodePort = 30055;
 
 /** Harbor has adapters for some upstreams. */
 const adapters: Readonly<Record<string, { readonly type: string; readonly url?: string }>> = {

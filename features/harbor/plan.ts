@@ -17,7 +17,7 @@ import { databaseAt, harborValues } from "./values";
 
 export const client = "harbor";
 
-const entry = { labels: { "app.kubernetes.io/name": "harbor", component: "nginx" }, port: 8_080 };
+const entry = { labels: { "app.kubernetes.io/name": "harbor", component: "nginx" }, port: 8080 };
 
 const policy = (
   name: string,
@@ -68,7 +68,7 @@ export function planHarbor(
     scopes: ["offline_access"],
     namespace,
   };
-  const workloads = harborChart.workloads.map((one) => ({ ...one, placement: site }));
+  const workloads = harborChart.workloads.map((workload) => ({ ...workload, placement: site }));
   return {
     namespaces: [namespace],
     namespaceLabels: { [namespace]: { "pod-security.kubernetes.io/enforce": "restricted" } },

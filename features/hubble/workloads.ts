@@ -30,7 +30,7 @@ const sizes = { relay: size(10, 64, 256), page: size(5, 16, 64), backend: size(1
 export const relayName = "hubble-relay";
 export const pageName = "hubble-ui";
 export const servicePort = 80;
-export const ports = { relay: 4_245, health: 4_222, page: 8_081, backend: 8_090 } as const;
+export const ports = { relay: 4245, health: 4222, page: 8081, backend: 8090 } as const;
 
 export const labelsOf = (name: string) => ({ "k8s-app": name, "app.kubernetes.io/name": name });
 

@@ -29,7 +29,7 @@ export function takenNames(
   requests: readonly LoginRequest[],
 ): readonly Problem[] {
   const programs = [
-    ...requests.filter((one) => one.mode === "oidc"),
+    ...requests.filter((request) => request.mode === "oidc"),
     ...appLoginsOf(core)
       .filter(({ mode }) => mode === "oidc")
       .map(({ app, entry }) => ({ title: app, localUser: entryOf(entry)?.firstLogin?.user })),

@@ -151,7 +151,7 @@ function sectionProblems(own: Own, core: Core): readonly Problem[] {
       const value = person?.[key]?.toLowerCase();
       return value === undefined ? [] : [{ value, path: `login.people[${index}].${key}` }];
     });
-    for (const [{ value, path }, earlier] of duplicates(values, (one) => one.value)) {
+    for (const [{ value, path }, earlier] of duplicates(values, (entry) => entry.value)) {
       const message = `expected another ${key}, got ${formatValue(value)}, which hybrid:${earlier.path} has too`;
       problems.push({ path, message, ...settingFix(path, placeholder(`another ${key}`)) });
     }
@@ -163,7 +163,10 @@ function sectionProblems(own: Own, core: Core): readonly Problem[] {
 function bypasses({ entry, path, open = [] }: LoginOfApp): readonly Problem[] {
   return Object.keys(entry.routes ?? {})
     .map((route) => `${route.replace(/\/$/, "")}/*`)
-    .filter((paths) => !open.some((one) => one.endsWith("*") && paths.startsWith(one.slice(0, -1))))
+    .filter(
+      (paths) =>
+        !open.some((pattern) => pattern.endsWith("*") && paths.startsWith(pattern.slice(0, -1))),
+    )
     .map((paths) => ({
       path: `${path}.routes`,
       message: `expected paths that need no login, got ${formatValue(paths)}, which would bypass the proxy`,
@@ -171,13 +174,13 @@ function bypasses({ entry, path, open = [] }: LoginOfApp): readonly Problem[] {
     }));
 }
 
-function appProblems(one: LoginOfApp, own: Own, core: Core): readonly Problem[] {
-  const { path, mode, hostnames } = one;
+function appProblems(appLogin: LoginOfApp, own: Own, core: Core): readonly Problem[] {
+  const { path, mode, hostnames } = appLogin;
   const otherKeys = mode === "oidc" ? (["open"] as const) : (["redirects", "scopes"] as const);
   const problems = otherKeys
-    .filter((key) => one[key] !== undefined)
+    .filter((key) => appLogin[key] !== undefined)
     .map((key) => unused(`${path}.login.${key}`, `with 'mode: ${mode}'`));
-  problems.push(...(mode === "proxy" ? bypasses(one) : oidcProblems(one, own, core)));
+  problems.push(...(mode === "proxy" ? bypasses(appLogin) : oidcProblems(appLogin, own, core)));
   if (hostnames.length === 0) {
     problems.push({
       path: `${path}.hostname`,
@@ -196,5 +199,5 @@ export const checkLogin = (own: Own, core: Core): readonly Problem[] => [
   ...rootProblems(own),
   ...kubectlProblems(own, core),
   ...groupsInJson(own, core),
-  ...appLoginsOf(core).flatMap((one) => appProblems(one, own, core)),
+  ...appLoginsOf(core).flatMap((appLogin) => appProblems(appLogin, own, core)),
 ];

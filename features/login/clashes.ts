@@ -42,13 +42,13 @@ function personClashes({ people = [] }: Own): readonly Problem[] {
       const reason = "a built-in account of Authentik has; a login by this name can fail";
       problems.push({ ...taken("username", username, reason), isWarning: true });
     }
-    for (const [place, other] of people.entries()) {
-      if (place === index || other?.email === undefined) continue;
-      if (other.email.toLowerCase() !== username) continue;
+    for (const [place, otherPerson] of people.entries()) {
+      if (place === index || otherPerson?.email === undefined) continue;
+      if (otherPerson.email.toLowerCase() !== username) continue;
       const reason = `is the address in hybrid:login.people[${place}].email; only one of the two people can log in with it`;
       const deployedAs = [
         deployedEntry(userEntry(username)),
-        deployedEntry(userEntry(other.username ?? ""), `"email": "${other.email}"`),
+        deployedEntry(userEntry(otherPerson.username ?? ""), `"email": "${otherPerson.email}"`),
       ];
       problems.push({ ...taken("username", username, reason), deployedAs });
     }

@@ -115,12 +115,14 @@ export function requestsOf(
   received: Received<"login">,
 ): readonly LoginRequest[] {
   const requests = contentsOf(received);
-  const more = requests.flatMap((one) => (one.mode === "kubectl" ? one.groups : []));
+  const more = requests.flatMap((request) => (request.mode === "kubectl" ? request.groups : []));
   return [
-    ...coreRequests(own, core).map((one) =>
-      one.client === kubectlClient ? { ...one, groups: [...(one.groups ?? []), ...more] } : one,
+    ...coreRequests(own, core).map((request) =>
+      request.client === kubectlClient
+        ? { ...request, groups: [...(request.groups ?? []), ...more] }
+        : request,
     ),
-    ...requests.filter((one) => one.mode !== "kubectl"),
+    ...requests.filter((request) => request.mode !== "kubectl"),
   ];
 }
 
@@ -131,9 +133,9 @@ export const clientsOf = (
   received: Received<"login">,
 ): readonly Client[] => [
   ...requestsOf(own, core, received).map((request) => requestedClient(request, own, core)),
-  ...appLoginsOf(core).map((one) => ({
-    ...appClient(one, own, core),
-    isSecretInJson: Object.values(one.resolved.env).includes(allauthProviders),
+  ...appLoginsOf(core).map((appLogin) => ({
+    ...appClient(appLogin, own, core),
+    isSecretInJson: Object.values(appLogin.resolved.env).includes(allauthProviders),
   })),
 ];
 

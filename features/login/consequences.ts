@@ -48,13 +48,13 @@ function changedIssuer(own: LoginSettings, resources: JsonObject): readonly stri
 
 /** Warns of an address that the deployed blueprint gives to another user name. */
 function movedAddresses({ people }: LoginSettings, resources: JsonObject): readonly string[] {
-  const urn = Object.keys(resources).find((one) =>
-    /:ConfigMap::.*\/authentik-blueprint$/.test(one),
+  const urn = Object.keys(resources).find((candidate) =>
+    /:ConfigMap::.*\/authentik-blueprint$/.test(candidate),
   );
   const blueprint = textAt(resources, urn ?? "", "outputs", "data", "blueprint.yaml");
   const deployed = [...blueprint.matchAll(/\{"username": "([^"]+)"\}.*, "email": "([^"]+)"/g)];
   return people.flatMap(({ username, email }, index) => {
-    const former = deployed.find((one) => one[2]?.toLowerCase() === email.toLowerCase())?.[1];
+    const former = deployed.find((entry) => entry[2]?.toLowerCase() === email.toLowerCase())?.[1];
     if (former === undefined || former === username) return [];
     return `hybrid:login.people[${index}].email: ${formatValue(email)} moves from ${formatValue(former)} to ${formatValue(username)}, which is another account. An application that knows the address can refuse ${username}, as Harbor does, or open the account of ${former}. Fix: keep the user name, or see docs/login.md#change-a-user-name`;
   });

@@ -51,7 +51,7 @@ function personWarnings(
     ? []
     : [own.userGroup];
   const admitted = [
-    ...new Set([own.adminGroup, ...awaited, ...clients.flatMap((one) => one.groups)]),
+    ...new Set([own.adminGroup, ...awaited, ...clients.flatMap((client) => client.groups)]),
   ];
   const known = [...admitted, own.userGroup];
   const groups = groupsOf(person, own);
@@ -72,7 +72,7 @@ function personWarnings(
     }
     // An application can read further groups from the token, so only a different case counts then.
     const meant = isAdmitted
-      ? known.find((one) => one.toLowerCase() === group.toLowerCase())
+      ? known.find((name) => name.toLowerCase() === group.toLowerCase())
       : nearest(group, [own.adminGroup, own.userGroup]);
     return meant === undefined ? [] : [{ path: at, message, ...settingFix(at, meant) }];
   });

@@ -64,7 +64,7 @@ function bindings(
 ): readonly PlannedObject[] {
   const apiGroup = "rbac.authorization.k8s.io";
   const groupsOf = (role: string): readonly string[] => [
-    ...new Set(grants.filter((one) => one.role === role).map(({ group }) => group)),
+    ...new Set(grants.filter((grant) => grant.role === role).map(({ group }) => group)),
   ];
   return [...new Set(grants.map(({ role }) => role))].map((role) =>
     kubernetesObject({

@@ -17,19 +17,19 @@ const readsClient = ({ resolved }: LoginOfApp): boolean => mentions(resolved, St
 export const hasOwnOidc = ({ entry }: LoginOfApp): boolean =>
   loginModeOf(entryOf(entry)?.login) === "oidc";
 
-function unusedClient(one: LoginOfApp, { title, firstLogin }: ReadyMade): readonly Problem[] {
+function unusedClient(appLogin: LoginOfApp, { title, firstLogin }: ReadyMade): readonly Problem[] {
   const hasAccounts = firstLogin !== undefined;
   // The owner has set up a plugin on the application's pages.
-  const hasPlugin = hasAccounts && !hasOwnOidc(one) && one.redirects !== undefined;
-  if (hasPlugin || readsClient(one)) return [];
-  const path = `${one.path}.login`;
+  const hasPlugin = hasAccounts && !hasOwnOidc(appLogin) && appLogin.redirects !== undefined;
+  if (hasPlugin || readsClient(appLogin)) return [];
+  const path = `${appLogin.path}.login`;
   // It gets the variables, and can read them without a setting.
-  const gate = one.entry.containers?.find(({ inheritEnv }) => inheritEnv === true);
+  const gate = appLogin.entry.containers?.find(({ inheritEnv }) => inheritEnv === true);
   const protection = hasAccounts
     ? "only its own accounts protect it"
     : gate && `only your container ${gate.name} can protect it`;
-  const edit = hasOwnOidc(one)
-    ? `use $(OIDC_CLIENT_ID) and the other variables (docs/login.md#oidc) in your settings at hybrid:${one.path}, or write 'login: false'`
+  const edit = hasOwnOidc(appLogin)
+    ? `use $(OIDC_CLIENT_ID) and the other variables (docs/login.md#oidc) in your settings at hybrid:${appLogin.path}, or write 'login: false'`
     : `write 'proxy' in place of 'oidc' at hybrid:${path}${hasAccounts ? ", or list the 'redirects' of its OIDC plugin there" : ""}`;
   return [
     {
@@ -37,38 +37,38 @@ function unusedClient(one: LoginOfApp, { title, firstLogin }: ReadyMade): readon
       message: `has no effect with 'oidc': no setting of ${title} refers to an OIDC_ variable, so ${protection ?? "everyone would get in"}`,
       ...(protection !== undefined && { isWarning: true }),
       ...editFix(edit),
-      deployedAs: [[":App$", one.app, "OIDC_CLIENT_ID"]],
+      deployedAs: [[":App$", appLogin.app, "OIDC_CLIENT_ID"]],
     },
   ];
 }
 
 function gapOf(
-  one: LoginOfApp,
+  appLogin: LoginOfApp,
   groups: readonly string[],
   adminGroup: string,
   core: ValidParts<CoreSettings>,
 ): GroupGap | undefined {
-  const entry = entryOf(one.entry);
-  if (entry?.groupGap) return entry.groupGap(factsOf(one.entry, core), groups, adminGroup);
-  if (mentions(one.resolved, "OIDC_ALLOWED_GROUPS")) return undefined;
-  return entry && hasOwnOidc(one)
+  const entry = entryOf(appLogin.entry);
+  if (entry?.groupGap) return entry.groupGap(factsOf(appLogin.entry, core), groups, adminGroup);
+  if (mentions(appLogin.resolved, "OIDC_ALLOWED_GROUPS")) return undefined;
+  return entry && hasOwnOidc(appLogin)
     ? { reason: `${entry.title} gives each of them an account` }
     : { reason: "no setting refers to $(OIDC_ALLOWED_GROUPS)", edit: "use the mode 'proxy'" };
 }
 
 export function oidcProblems(
-  one: LoginOfApp,
+  appLogin: LoginOfApp,
   { provider, adminGroup = "admins", userGroup = "users" }: ValidParts<LoginSettings>,
   core: ValidParts<CoreSettings>,
 ): readonly Problem[] {
-  const entry = entryOf(one.entry);
-  const unused = entry === undefined ? [] : unusedClient(one, entry);
+  const entry = entryOf(appLogin.entry);
+  const unused = entry === undefined ? [] : unusedClient(appLogin, entry);
   if (unused.length > 0) return unused;
-  const groups = [...new Set(one.groups ?? [adminGroup, userGroup])];
-  const gap = gapOf(one, groups, adminGroup, core);
+  const groups = [...new Set(appLogin.groups ?? [adminGroup, userGroup])];
+  const gap = gapOf(appLogin, groups, adminGroup, core);
   if (gap === undefined) return [];
   return unrestricted(
-    { path: `${one.path}.login`, client: `app-${one.app}`, groups, ...gap },
+    { path: `${appLogin.path}.login`, client: `app-${appLogin.app}`, groups, ...gap },
     provider,
   );
 }

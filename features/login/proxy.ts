@@ -4,7 +4,7 @@ import type { AppProxy, PlannedObject } from "../../config/model/features/plan";
 import { kubernetesObject } from "../../config/base/kubernetes/object";
 import type { Client } from "./clients";
 
-export const proxyPort = 4_180;
+export const proxyPort = 4180;
 /** The key of a proxy's Secret that encrypts its cookies. */
 export const cookieKey = "cookie-secret";
 const directory = "/etc/oauth2-proxy";

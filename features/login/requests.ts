@@ -80,7 +80,7 @@ export const proxyPodsOf = (client: string) =>
 export const authentikPods = {
   namespace,
   labels: { "app.kubernetes.io/name": "authentik", "app.kubernetes.io/component": "server" },
-  port: 9_000,
+  port: 9000,
 } as const;
 
 /** The login as one client sees it. */

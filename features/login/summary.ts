@@ -32,14 +32,14 @@ function notesOf(own: LoginSettings, core: CoreSettings): readonly string[] {
           "No login works yet: clients reject staging certificates. Set 'environment: production' in hybrid:certificates",
         ]
       : []),
-    ...appLoginsOf(core).flatMap((one) => {
-      const { app: name, mode } = one;
+    ...appLoginsOf(core).flatMap((appLogin) => {
+      const { app: name, mode } = appLogin;
       const { access, ports = [] } = core.apps.find((app) => app.name === name) ?? {};
       const published = ports
         .filter(({ publish = false }) => publish !== false)
         .map(({ port, to }) => (to === undefined ? String(port) : `${port}-${to}`));
       return [
-        ...(mode === "oidc" && !hasOwnOidc(one)
+        ...(mode === "oidc" && !hasOwnOidc(appLogin)
           ? [
               `${name}: 'login: oidc' keeps nobody out unless the application asks for the login. If it does not, use 'proxy'`,
             ]

@@ -2,7 +2,14 @@ import { backupNamespace, maintenanceName } from "../../config/model/backups/ser
 import { topologyOf } from "../../config/model/nodes/topology";
 import type { CoreSettings } from "../../config/sections/settings";
 import { namespace as bucketsNamespace } from "../buckets/requests";
-import { envoyUpdates, hasGalera, hasGpu, hostnameFails, tunnelMetric } from "./collection/targets";
+import {
+  type EnvoyUpdate,
+  envoyUpdates,
+  hasGalera,
+  hasGpu,
+  hostnameFails,
+  tunnelMetric,
+} from "./collection/targets";
 import { lanPeers } from "./collection/tunnelProbe";
 import { type Alert, backupFailed, backupTooOld, quorumAtRisk } from "./requests";
 
@@ -84,20 +91,20 @@ const expiry = "certmanager_certificate_expiration_timestamp_seconds";
 const byCertificate = (series: string): string => `max by (namespace, name) (${series})`;
 
 /** Envoy counts a rejection once, so the alert keeps itself until a later update succeeds. */
-const configRejected = (of: string): Alert => ({
+const configRejected = ({ resource, rejected, accepted }: EnvoyUpdate): Alert => ({
   ...critical(
     "GatewayConfigRejected",
     5,
     "Envoy on {{ $labels.node }} rejects its configuration. After its next restart, all host names can fail.",
-    `max by (node) (increase(${of}_rejected[3m]) > 0 or (${of}_rejected > 0 and ${of}_success == 0)
-      or (ALERTS{alertname="GatewayConfigRejected",resource="${of}"} and on (node) last_over_time(${of}_rejected[15m]) > 0
-        unless on (node) increase(${of}_success[3m]) > 0))`,
+    `max by (node) (increase(${rejected}[3m]) > 0 or (${rejected} > 0 and ${accepted} == 0)
+      or (ALERTS{alertname="GatewayConfigRejected",resource="${resource}"} and on (node) last_over_time(${rejected}[15m]) > 0
+        unless on (node) increase(${accepted}[3m]) > 0))`,
   ),
-  labels: { resource: of },
+  labels: { resource },
 });
 
 const serviceAlerts: readonly Alert[] = [
-  ...envoyUpdates.map((one) => configRejected(`envoy_${one}_update`)),
+  ...envoyUpdates.map(configRejected),
   warning(
     "VolumeFillsUp",
     60,

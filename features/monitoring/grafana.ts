@@ -10,7 +10,7 @@ import { ports, prometheusName } from "./prometheus";
 import { type Monitoring, namespace } from "./schema";
 
 export const grafanaName = "grafana";
-export const grafanaPort = 3_000;
+export const grafanaPort = 3000;
 /** `component.ts` creates both. */
 export const adminSecret = { name: "grafana-admin", key: "password" } as const;
 export const dashboardsName = "grafana-dashboards";

@@ -36,7 +36,7 @@ export const metricsServer = {
     vpsWorkload("metrics-server", "", {
       replicas: { path: "replicas", default: 1, count: 1 },
       size: size(20, 64, 192),
-      ports: [10_250],
+      ports: [10250],
     }),
   ],
 } as const satisfies InstalledChart;

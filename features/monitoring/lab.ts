@@ -31,7 +31,7 @@ export function statefulSetOf(prometheus: ApiObject): ApiObject {
     [`init-${reloader.name}`]: { image: reloader.image },
   };
   const merged = (key: string): readonly JsonObject[] =>
-    objectsAt(spec, key).map((one) => ({ ...own[textAt(one, "name")], ...one }));
+    objectsAt(spec, key).map((container) => ({ ...own[textAt(container, "name")], ...container }));
   const matchLabels = { [appName]: "prometheus" };
   const secretName = textAt(spec, "additionalScrapeConfigs", "name");
   return {
@@ -64,12 +64,15 @@ export function statefulSetOf(prometheus: ApiObject): ApiObject {
 }
 
 async function reconcile(client: ApiClient): Promise<void> {
-  for (const one of await client.list(monitoringApi, "Prometheus")) {
-    const observed = numberAt(objectsAt(one, "status", "conditions")[0], "observedGeneration");
-    if (observed === numberAt(one, "metadata", "generation")) continue;
-    await client.apply(statefulSetOf(one), { manager: definitions.name });
+  for (const prometheus of await client.list(monitoringApi, "Prometheus")) {
+    const observed = numberAt(
+      objectsAt(prometheus, "status", "conditions")[0],
+      "observedGeneration",
+    );
+    if (observed === numberAt(prometheus, "metadata", "generation")) continue;
+    await client.apply(statefulSetOf(prometheus), { manager: definitions.name });
     const condition = { type: "Reconciled", isTrue: true, reason: "Simulated", message: "" };
-    await writeStatus(client, one, { conditions: ownConditions(one, [condition]) });
+    await writeStatus(client, prometheus, { conditions: ownConditions(prometheus, [condition]) });
   }
 }
 
@@ -80,9 +83,12 @@ const models: FeatureLab = {
   [definitions.name]: {
     objects: ({ values }) =>
       definitionsOf(monitoringApi, "Namespaced", "Prometheus", ...Object.values(ownerKinds)).map(
-        (one) => ({
-          ...one,
-          metadata: { ...one.metadata, annotations: objectAt(values, "crds", "annotations") },
+        (definition) => ({
+          ...definition,
+          metadata: {
+            ...definition.metadata,
+            annotations: objectAt(values, "crds", "annotations"),
+          },
         }),
       ),
     controllers: [{ name: "prometheuses", reconcile }],

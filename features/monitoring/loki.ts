@@ -5,7 +5,7 @@ import { configDirectory, dataDirectory, type Workload } from "./collection/work
 import { images } from "./images";
 import { type Monitoring, namespace } from "./schema";
 
-const port = 3_100;
+const port = 3100;
 export const lokiUrl = `http://loki.${namespace}.svc.cluster.local:${port}`;
 
 const configuration = (days: number): string =>

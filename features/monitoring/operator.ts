@@ -25,7 +25,7 @@ import { namespace } from "./schema";
 const group = "monitoring.coreos.com";
 export const monitoringApi = `${group}/v1`;
 const operatorName = "operator";
-const operatorPort = 8_080;
+const operatorPort = 8080;
 
 /** Of the Prometheus, and of the PrometheusRule with the alerts of the platform. */
 export const objectName = "hybrid";
@@ -183,7 +183,7 @@ export const waitForLock = {
 /** The operator has its own probes and arguments for the first container. */
 function containersOf({ spec }: PodTemplate) {
   const [server, ...others] = spec.containers;
-  const { name, resources } = others.find((one) => one.name === reloader.name) ?? {};
+  const { name, resources } = others.find((container) => container.name === reloader.name) ?? {};
   if (server === undefined || name === undefined)
     throw new RangeError("expected Prometheus and its reloader");
   const data = { name: "data", mountPath: dataDirectory };
@@ -199,7 +199,7 @@ function containersOf({ spec }: PodTemplate) {
         volumeMounts: [{ ...data, mountPath: database.mountPath, subPath: database.directory }],
       },
       { name, resources },
-      ...others.filter((one) => one.name !== name),
+      ...others.filter((container) => container.name !== name),
     ],
   };
 }

@@ -91,7 +91,10 @@ export const planMonitoring = (
   ];
   const common: Plan = {
     ...(own.alerts.email !== undefined && {
-      mailSenders: [site, watchesFrom ?? site].map((one) => ({ name: "Alertmanager", site: one })),
+      mailSenders: [site, watchesFrom ?? site].map((senderSite) => ({
+        name: "Alertmanager",
+        site: senderSite,
+      })),
     }),
     followsBulkSite: own.site === undefined,
     fixedSettings: fixedSettings(own, site),

@@ -39,7 +39,7 @@ import { type Monitoring, namespace, nodePort } from "./schema";
  * small pod of the same kind elsewhere, needs no operator, and reports the loss of Prometheus.
  */
 
-export const ports = { prometheus: 9_090, alertmanager: 9_093 } as const;
+export const ports = { prometheus: 9090, alertmanager: 9093 } as const;
 export const prometheusName = "prometheus";
 export const watcherName = "watcher";
 

@@ -108,7 +108,10 @@ export function periodHours(cron: string): number {
     .split(" ")
     .slice(2)
     .map((field) => !/^[*?]$/.test(field));
-  return 24 * (month ? 366 : weekday ? 7 : day ? 62 : 1);
+  if (month) return 24 * 366;
+  if (weekday) return 24 * 7;
+  if (day) return 24 * 62;
+  return 24;
 }
 
 /** Time for a run that is late, or slow. */

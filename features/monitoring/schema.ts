@@ -62,7 +62,7 @@ export const receiversOf = ({ alerts }: Pick<Monitoring, "alerts">): readonly st
   (["email", "ntfy", "webhook"] as const).filter((key) => Boolean(alerts[key]));
 
 export const namespace = "monitoring";
-export const nodePort = 9_100;
+export const nodePort = 9100;
 
 /** The secret with the URL of each receiver. */
 export const urlSecrets = {

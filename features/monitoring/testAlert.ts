@@ -29,7 +29,7 @@ async function kubectl(
 const sumOf = (metrics: string, name: string): number =>
   metrics
     .split("\n")
-    .filter((line) => line.startsWith(`alertmanager_notification${name}_total{`))
+    .filter((line) => line.startsWith(`${name}{`))
     .reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0);
 
 /** @throws Error with Alertmanager's own message, if a receiver fails */
@@ -47,9 +47,11 @@ async function send(sender: string, context: ClusterWork, isOperated: boolean): 
   const look = async (): Promise<boolean | NotYet> => {
     const now = await wget(`${local}/metrics`);
     const added = (name: string): number => sumOf(now, name) - sumOf(before, name);
-    if (added("_requests_failed") > 0) return false;
+    if (added("alertmanager_notification_requests_failed_total") > 0) return false;
     // The first counter grows when a notification starts, the second when its request ends.
-    return (added("s") > 0 && added("_requests") >= added("s")) || new NotYet();
+    const started = added("alertmanager_notifications_total");
+    const ended = added("alertmanager_notification_requests_total");
+    return (started > 0 && ended >= started) || new NotYet();
   };
   const options = { what: `the receivers of ${sender}`, seconds: waitSeconds, pollSeconds: 3 };
   const isSent = await context.wait

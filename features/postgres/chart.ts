@@ -42,7 +42,7 @@ export const cloudNativePg = {
       ...redundant,
       container: "manager",
       size: size(20, 64, 256),
-      ports: [8_080, 9_443],
+      ports: [8080, 9443],
     }),
   ],
 } as const satisfies InstalledChart;
@@ -66,7 +66,7 @@ export const barmanCloud = {
       ...redundant,
       container: "barman-cloud",
       size: size(10, 32, 128),
-      ports: [9_090],
+      ports: [9090],
       isRecreated: true,
     }),
   ],

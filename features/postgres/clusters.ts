@@ -88,7 +88,7 @@ export function clustersOf(
   const inShared = databases.filter(({ site }) => site === undefined);
   const others = databases
     .filter(({ site }) => site !== undefined)
-    .map((one) => dedicated(one, core));
+    .map((database) => dedicated(database, core));
   const hasShared = inShared.length > 0 || others.length + requests.length === 0;
   return [...(hasShared ? [shared(own, core, inShared)] : []), ...others];
 }
@@ -170,7 +170,7 @@ const inNamespaces = (...names: readonly string[]) => ({
 export function networkPolicy({ name, databases }: Cluster, peer = name): PlannedObject {
   const podSelector = { matchLabels: podLabels(name) };
   const sql = { protocol: "TCP", port };
-  const status = { protocol: "TCP", port: 8_000 };
+  const status = { protocol: "TCP", port: 8000 };
   const apps = databases.map(({ app }) => app);
   return kubernetesObject({
     apiVersion: "networking.k8s.io/v1",

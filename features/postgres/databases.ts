@@ -16,7 +16,7 @@ export const namespace = "databases";
 export const sharedCluster = "postgres";
 /** The CronJob that deletes expired backups. */
 export const retentionJob = "retention";
-export const port = 5_432;
+export const port = 5432;
 export const cnpgApi = "postgresql.cnpg.io/v1";
 
 /** The database of an application or a feature. */

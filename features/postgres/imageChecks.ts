@@ -61,8 +61,8 @@ function localeProblems({
   const message = `expected a locale of the image, got ${formatValue(locale)}; the database would not be created`;
   // Intl knows that UK is GB, and the usual country of a language.
   const meant = [new Intl.Locale(name.replace("_", "-")), new Intl.Locale(language).maximize()]
-    .map((one) => `${one.language}_${one.region ?? ""}`)
-    .find((one) => locales.includes(one));
+    .map((candidate) => `${candidate.language}_${candidate.region ?? ""}`)
+    .find((name) => locales.includes(name));
   const isCertain = meant !== undefined && language.length === 2;
   const fix = settingFix(path, `${meant ?? "C"}.UTF-8`);
   const deployedAs = [[":Database::", database, locale]] as const;

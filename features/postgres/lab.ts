@@ -11,9 +11,9 @@ import { cnpgApi, podLabels } from "./databases";
 
 /** The charts mark their CRDs themselves. */
 const keptDefinitions = (apiVersion: string, ...kinds: readonly string[]): readonly ApiObject[] =>
-  definitions(apiVersion, "Namespaced", ...kinds).map((one) => ({
-    ...one,
-    metadata: { ...one.metadata, annotations: { "helm.sh/resource-policy": "keep" } },
+  definitions(apiVersion, "Namespaced", ...kinds).map((definition) => ({
+    ...definition,
+    metadata: { ...definition.metadata, annotations: { "helm.sh/resource-policy": "keep" } },
   }));
 
 function podSpec(spec: JsonObject, matchLabels: JsonObject): JsonObject {

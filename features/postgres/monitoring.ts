@@ -67,7 +67,9 @@ const connectionAlerts = (clusters: readonly Cluster[], own: Postgres): readonly
   ...nearLimit(
     "usename",
     clusters.flatMap((cluster) =>
-      cluster.databases.map((one) => [one.name, connectionLimit(one, cluster, own)] as const),
+      cluster.databases.map(
+        (database) => [database.name, connectionLimit(database, cluster, own)] as const,
+      ),
     ),
     "The PostgreSQL user {{ $labels.usename }} uses {{ $value | humanizePercentage }} of its connections.",
   ),
@@ -90,20 +92,20 @@ export function monitoringOf(
   const newest = `${byCluster(lastBackup)} > 0 or ${byCluster(started)}`;
   const data = "PostgreSQL {{ $labels.database }}";
   const metrics = [
-    "collector_up",
-    "collector_pg_wal_archive_status",
-    "backends_total",
-    "pg_database_size_bytes",
-    "pg_replication_lag",
-    "pg_replication_in_recovery",
-  ].map((name) => `cnpg_${name}`);
+    "cnpg_collector_up",
+    "cnpg_collector_pg_wal_archive_status",
+    "cnpg_backends_total",
+    "cnpg_pg_database_size_bytes",
+    "cnpg_pg_replication_lag",
+    "cnpg_pg_replication_in_recovery",
+  ];
   return {
     targets: [
       {
         job: "postgres",
         namespace,
         labels: { "cnpg.io/podRole": "instance" },
-        port: 9_187,
+        port: 9187,
         metrics: [...metrics, started, lastBackup, lastFailure],
       },
     ],

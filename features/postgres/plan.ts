@@ -71,7 +71,9 @@ function databaseObjects(
   };
   const head = { apiVersion: cnpgApi, metadata: { name: app, namespace, annotations } };
   const inCluster = { name, cluster: { name: cluster.name } };
-  const names = new Set(extensions.map((one) => (one === "pgvector" ? "vector" : one)));
+  const names = new Set(
+    extensions.map((extension) => (extension === "pgvector" ? "vector" : extension)),
+  );
   return [
     {
       ...head,
@@ -94,7 +96,7 @@ function databaseObjects(
         template: "template0",
         encoding: "UTF8",
         locale: localeOf(database),
-        extensions: [...names].map((one) => ({ name: one, ensure: "present" })),
+        extensions: [...names].map((extension) => ({ name: extension, ensure: "present" })),
         databaseReclaimPolicy: "retain",
       },
     },

@@ -90,8 +90,8 @@ async function swap(session: Session, database: Database): Promise<string | unde
   }
   const stamp = new Date().toISOString().replaceAll(/\D/g, "").slice(0, 14);
   const former = `${name}_${stamp}`;
-  const allow = (one: string, isAllowed: boolean): string =>
-    `ALTER DATABASE ${one} ALLOW_CONNECTIONS ${String(isAllowed)}`;
+  const allow = (databaseName: string, isAllowed: boolean): string =>
+    `ALTER DATABASE ${databaseName} ALLOW_CONNECTIONS ${String(isAllowed)}`;
   try {
     await session.sql(cluster, [
       allow(name, false),

@@ -19,13 +19,13 @@ interface ForwardedPort extends AppPort {
 export const forwardedPorts = (settings: Settings): readonly ForwardedPort[] =>
   appsIn(settings)
     .filter(isHomeOnly)
-    .toSorted((one, other) => (one.name < other.name ? -1 : 1))
+    .toSorted((first, second) => (first.name < second.name ? -1 : 1))
     .flatMap((app) =>
       publishedPortsOf(app)
         .flatMap(eachPort)
         .map((port) => ({ ...port, app: app.name })),
     )
-    .map((one, index) => ({ ...one, localPort: 10_000 + index }));
+    .map((appPort, index) => ({ ...appPort, localPort: 10000 + index }));
 
 /** With a variable, nginx resolves the name when it connects, so it also starts without the Service. */
 const server = ({ app, port, protocol, localPort }: ForwardedPort): string =>

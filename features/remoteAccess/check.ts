@@ -43,14 +43,16 @@ const setTo =
   (path: string): Fix =>
     settingFix(path, value);
 
-function portProblems({ port }: Own, { dns }: Core): readonly Problem[] {
+/** What else uses a UDP port of the nodes. */
+function userOfPort(port: number, { dns }: Core): string | undefined {
+  if (port >= 30000 && port <= 32767) return "the node ports of Kubernetes";
+  if (port === 53 && dns?.zones?.length) return "the name servers";
+  return clusterServiceOn({ port, protocol: "udp" });
+}
+
+function portProblems({ port }: Own, core: Core): readonly Problem[] {
   if (port === undefined) return [];
-  const user =
-    port >= 30_000 && port <= 32_767
-      ? "the node ports of Kubernetes"
-      : port === 53 && dns?.zones?.length
-        ? "the name servers"
-        : clusterServiceOn({ port, protocol: "udp" });
+  const user = userOfPort(port, core);
   return user === undefined
     ? []
     : [problem("port", `a port that does not belong to ${user}`, port, setTo(defaults.port))];
@@ -60,10 +62,11 @@ function cidrProblems({ cidr }: Own, core: Core): readonly Problem[] {
   if (cidr === undefined) return [];
   const home = homeSiteOf(core);
   const taken = [core.network?.podCidr, core.network?.serviceCidr, home?.lanCidr].flatMap(
-    (one) => one ?? [],
+    (network) => network ?? [],
   );
-  const isFree = (one: string): boolean => !taken.some((other) => overlap(one, other));
-  const isPrivate = privateNetworks.some((one) => contains(one.cidr, cidr));
+  const isFree = (candidate: string): boolean =>
+    !taken.some((network) => overlap(candidate, network));
+  const isPrivate = privateNetworks.some((network) => contains(network.cidr, cidr));
   if (prefixLengthOf(cidr) === 24 && isNetwork(cidr) && isPrivate && isFree(cidr)) return [];
   const free = [defaults.cidr, "172.29.213.0/24", "192.168.213.0/24"].find(isFree);
   return [
@@ -124,12 +127,12 @@ function endpointWarnings({ endpoint }: Own, core: Core): readonly Problem[] {
 function ownerProblems({ devices = [] }: Own, written: Written): readonly Problem[] {
   // An invalid section has no parts.
   const login = validParts(loginSchema.optional(), written["login"]);
-  const people = (login?.people ?? []).flatMap((one) => one?.username ?? []);
+  const people = (login?.people ?? []).flatMap((person) => person?.username ?? []);
   return devices.flatMap((device, index) => {
     if (device === undefined) return [];
     const key = `devices[${index}]`;
     const stated = ["person", "role"].filter(
-      (one) => valueAtPath(written, ["remoteAccess", "devices", index, one]) !== undefined,
+      (key) => valueAtPath(written, ["remoteAccess", "devices", index, key]) !== undefined,
     );
     if (stated.length === 0)
       return problem(`${key}.role`, "a role, or 'person'", undefined, setTo("user"));

@@ -64,7 +64,7 @@ export function deviceFiles(
       "[Peer]",
       `PublicKey = ${textAt(outputs, "remoteAccess", "publicKey")}`,
       `Endpoint = ${own.endpoint ?? textAt(vps, "address")}:${own.port}`,
-      `AllowedIPs = ${[server, ...ofAdmin].map((one) => `${one}/32`).join(", ")}`,
+      `AllowedIPs = ${[server, ...ofAdmin].map((allowed) => `${allowed}/32`).join(", ")}`,
       "PersistentKeepalive = 25",
       "",
     ].join("\n");

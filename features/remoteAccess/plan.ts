@@ -105,13 +105,13 @@ export function planRemoteAccess(
     keyNumber: keyNumberOf(core.keyNumbers, ...serverKey),
     proxmox: own.proxmox,
     devices: own.devices
-      .map((one) => ({
-        name: one.name,
-        address: one.address,
-        publicKey: one.publicKey,
-        isAdmin: isAdmin(one, enabled),
+      .map((device) => ({
+        name: device.name,
+        address: device.address,
+        publicKey: device.publicKey,
+        isAdmin: isAdmin(device, enabled),
       }))
-      .toSorted((one, other) => (one.name < other.name ? -1 : 1)),
+      .toSorted((first, second) => (first.name < second.name ? -1 : 1)),
   };
   return {
     namespaces: [namespace],

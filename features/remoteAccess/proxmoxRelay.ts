@@ -28,7 +28,7 @@ export function relaysOf(own: RemoteAccess, core: CoreSettings): readonly Relay[
   const api = proxmoxApi(own, core);
   if (api === undefined || placementOf(core).entrySite === "home") return [];
   return own.proxmox.map((host, index) => {
-    const port = 8_006 + index;
+    const port = 8006 + index;
     return { port, destination: `${addressOf(core)}:${port}`, upstream: `${host}:${api.port}` };
   });
 }
@@ -43,7 +43,9 @@ export function toProxmox(own: RemoteAccess, core: CoreSettings) {
 
 function script(relays: readonly Relay[]): string {
   const file = `${stateMount.mountPath}/nginx.conf`;
-  const servers = relays.map((one) => `server { listen ${one.port}; proxy_pass ${one.upstream}; }`);
+  const servers = relays.map(
+    (relay) => `server { listen ${relay.port}; proxy_pass ${relay.upstream}; }`,
+  );
   return `cat >${file} <<'END'\n${streamConfiguration(servers)}END\nexec nginx -e stderr -c ${file}`;
 }
 

@@ -4,7 +4,7 @@ import { dnsLabel, ipv4, ipv4Cidr } from "../../config/sections/values/formats";
 
 export const namespace = "remote-access";
 export const serverName = "wireguard";
-export const defaults = { port: 51_821, cidr: "10.213.0.0/24" } as const;
+export const defaults = { port: 51821, cidr: "10.213.0.0/24" } as const;
 
 export const deviceSchema = z.strictObject({
   name: dnsLabel.describe("Name of the device."),
@@ -38,7 +38,7 @@ export const remoteAccessSchema = z
     port: z
       .int()
       .min(1)
-      .max(65_535)
+      .max(65535)
       .default(defaults.port)
       .describe("UDP port on the ingress nodes."),
     cidr: ipv4Cidr

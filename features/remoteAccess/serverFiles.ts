@@ -10,7 +10,7 @@ import type { RemoteAccess } from "./schema";
 import { isAdmin, proxmoxApi, serverAddress, tunnelMtu } from "./tunnel";
 
 /** Of the pod. */
-export const ports = { wireGuard: 51_821, dns: 5_353, ready: 8_181 } as const;
+export const ports = { wireGuard: 51821, dns: 5353, ready: 8181 } as const;
 export const directories = { configuration: "/etc/tunnel", key: "/etc/tunnel-key" } as const;
 
 /** What only the program knows. */
@@ -47,13 +47,15 @@ function userTargets(own: RemoteAccess, settings: Settings): readonly Target[] {
     ...(topologyOf(settings).homeEntry.length > 0
       ? [target(tcp(443), home?.tunnel?.proxyAddress)]
       : []),
-    ...forwardedPorts(settings).map((one) => target(one, `${server}:${one.localPort}`)),
+    ...forwardedPorts(settings).map((forwarded) =>
+      target(forwarded, `${server}:${forwarded.localPort}`),
+    ),
   ];
 }
 
 function adminTargets(own: RemoteAccess, settings: Settings, entry: Entry): readonly Target[] {
   const devices = own.devices
-    .filter((one) => isAdmin(one, settings.features))
+    .filter((device) => isAdmin(device, settings.features))
     .map(({ address }) => address);
   const servers = topologyOf(settings).entry.site === "vps" ? entry.addresses : [];
   const nodes = [
@@ -63,7 +65,7 @@ function adminTargets(own: RemoteAccess, settings: Settings, entry: Entry): read
   const proxmox = proxmoxApi(own, settings);
   const relays = relaysOf(own, settings);
   return [
-    ...[6_443, 50_000].map((port) => ({ devices, addresses: nodes, port: tcp(port) })),
+    ...[6443, 50000].map((port) => ({ devices, addresses: nodes, port: tcp(port) })),
     // The routes of a device have no ports, so its connections to the public services of a VPS arrive here too.
     ...entry.ports
       .filter(({ protocol, port }) => protocol !== "udp" || port !== own.port)
@@ -86,9 +88,11 @@ function firewall(all: readonly Target[]): string {
   );
   const match = ({ addresses, port }: Target): string =>
     `ip daddr ${setOf(addresses)} ${port.protocol} dport ${rangeText(port)}`;
-  const allowed = targets.map((one) => `ip saddr ${setOf(one.devices)} ${match(one)} accept`);
-  const translated = targets.flatMap((one) =>
-    one.to === undefined ? [] : `iifname wg0 ${match(one)} dnat ip to ${one.to}`,
+  const allowed = targets.map(
+    (target) => `ip saddr ${setOf(target.devices)} ${match(target)} accept`,
+  );
+  const translated = targets.flatMap((target) =>
+    target.to === undefined ? [] : `iifname wg0 ${match(target)} dnat ip to ${target.to}`,
   );
   return `flush ruleset
 table inet remote_access {

@@ -26,7 +26,7 @@ function workload(
     replicas: { path: path === "" ? "replicas" : `${path}.replicas`, default: 1 },
     containers: [
       { ...container, name: "crossplane-init", isInit: true },
-      { ...container, name: "crossplane", ...(path === "" && { ports: [8_081] }) },
+      { ...container, name: "crossplane", ...(path === "" && { ports: [8081] }) },
     ],
   });
 }

@@ -14,10 +14,12 @@ export function sharedGroups(tenants: unknown): readonly Problem[] {
     return group && `${group.origin}/${group.path}/`;
   });
   return groups.flatMap((group, index) => {
-    const other = groups.findIndex((one, at) => at !== index && group && one?.startsWith(group));
-    if (other === -1) return [];
+    const innerIndex = groups.findIndex(
+      (candidate, at) => at !== index && group && candidate?.startsWith(group),
+    );
+    if (innerIndex === -1) return [];
     const path = `tenants[${index}].gitlab`;
-    const message = `contains the group of tenants[${other}], whose jobs can use this tenant's buckets, got ${formatValue(group)}`;
+    const message = `contains the group of tenants[${innerIndex}], whose jobs can use this tenant's buckets, got ${formatValue(group)}`;
     return [{ path, message, ...textFix("give each tenant a group of its own"), isWarning: true }];
   });
 }

@@ -26,9 +26,13 @@ async function reconcile(client: ApiClient): Promise<void> {
       };
       const isTrue = name === "" || (await client.get(config)) !== undefined;
       if (kind === "Provider") {
-        for (const one of definitions(providerConfig.apiVersion, "Cluster", providerConfig.kind)) {
-          if ((await client.get(referenceTo(one))) === undefined)
-            await client.apply(one, { manager: crossplane.name });
+        for (const definition of definitions(
+          providerConfig.apiVersion,
+          "Cluster",
+          providerConfig.kind,
+        )) {
+          if ((await client.get(referenceTo(definition))) === undefined)
+            await client.apply(definition, { manager: crossplane.name });
         }
       }
       const conditions = ownConditions(object, [

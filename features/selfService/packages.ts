@@ -31,11 +31,11 @@ export const keycloakProvider: Package = {
 /** What the Pod Security Standard `restricted` requires of a container. */
 export const restricted = containerSecurity({ writableRoot: true });
 
-export function packageObjects(one: Package, site: Site): readonly PlannedObject[] {
-  const { kind, name } = one;
+export function packageObjects(crossplanePackage: Package, site: Site): readonly PlannedObject[] {
+  const { kind, name } = crossplanePackage;
   const container = {
     name: "package-runtime",
-    resources: resourcesOf(one.size),
+    resources: resourcesOf(crossplanePackage.size),
     securityContext: restricted,
   };
   const pod = {
@@ -54,7 +54,7 @@ export function packageObjects(one: Package, site: Site): readonly PlannedObject
       apiVersion: "pkg.crossplane.io/v1",
       kind,
       metadata: { name, annotations: { "pulumi.com/waitFor": "condition=Healthy" } },
-      spec: { package: one.image, runtimeConfigRef: { name } },
+      spec: { package: crossplanePackage.image, runtimeConfigRef: { name } },
     },
   ];
 }

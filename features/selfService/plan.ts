@@ -47,7 +47,7 @@ const networkPolicy: PlannedObject = ciliumPolicy({
     endpointSelector: {},
     ingress: [
       { fromEndpoints: [{}] },
-      { fromEntities: ["kube-apiserver", "host", "remote-node"], toPorts: [tcp(9_443)] },
+      { fromEntities: ["kube-apiserver", "host", "remote-node"], toPorts: [tcp(9443)] },
     ],
   },
 });
@@ -109,7 +109,9 @@ export function planSelfService(
     asks: {
       tenants: kinds.map(tenantRequest),
       postgres: own.database ? [operatorRequest] : [],
-      buckets: own.bucket ? tenantsOf(enabled, core).map((one) => bucketRequest(one, own)) : [],
+      buckets: own.bucket
+        ? tenantsOf(enabled, core).map((tenant) => bucketRequest(tenant, own))
+        : [],
     },
     data: (own.database ? tenantsOf(enabled, core) : []).map((tenant) => ({
       name: `databases of the tenant ${tenant.name}`,

@@ -58,7 +58,7 @@ function obstacleOf(app: App): string | undefined {
 }
 
 /** The ports of the queue proxy. */
-const reservedPorts = [8_008, 8_012, 8_013, 8_022, 8_112, 9_090, 9_091];
+const reservedPorts = [8008, 8012, 8013, 8022, 8112, 9090, 9091];
 const reservedVariables = ["K_SERVICE", "K_CONFIGURATION", "K_REVISION"];
 
 /** What Knative itself uses in the pod. */
@@ -67,7 +67,7 @@ function reservedProblems({ path, app }: AppEntry<App>, hasProxy: boolean): read
   const ports = [
     ["port", app.port],
     ["metrics", valueAt(app.metrics, "port")],
-    ...containers.map((one) => [keyIn(one, "port"), one.port] as const),
+    ...containers.map((container) => [keyIn(container, "port"), container.port] as const),
   ] as const;
   const taken = (key: string, what: string, value: unknown, edit: string): Problem => {
     const message = `expected another ${what}, got ${formatValue(value)}, which Knative uses in a pod with 'scaleToZero'`;
@@ -79,16 +79,18 @@ function reservedProblems({ path, app }: AppEntry<App>, hasProxy: boolean): read
       .map(([key, port]) => taken(key, "port", port, "let the application listen on another port")),
     ...containers
       .filter(({ name }) => name === queueProxy.name)
-      .map((one) => taken(keyIn(one, "name"), "name", one.name, "choose another 'name'")),
-    ...containers.flatMap((one) =>
+      .map((container) =>
+        taken(keyIn(container, "name"), "name", container.name, "choose another 'name'"),
+      ),
+    ...containers.flatMap((container) =>
       (["env", "secrets"] as const).flatMap((key) =>
-        Object.entries(one[key] ?? {})
+        Object.entries(container[key] ?? {})
           .filter(([name, value]) =>
-            name === "PORT" && one.role !== "beside"
-              ? one.role !== "main" || (!hasProxy && Number(value) !== app.port)
+            name === "PORT" && container.role !== "beside"
+              ? container.role !== "main" || (!hasProxy && Number(value) !== app.port)
               : reservedVariables.includes(name),
           )
-          .map(([name]) => taken(keyIn(one, key), "variable", name, `remove ${name}`)),
+          .map(([name]) => taken(keyIn(container, key), "variable", name, `remove ${name}`)),
       ),
     ),
   ];
@@ -110,7 +112,7 @@ function longAddresses({ app: { name } }: AppEntry<App>, core: Core): readonly P
 }
 
 const proxyLoginOf = (path: string, core: Core) =>
-  appLoginsOf(core).find((one) => one.path === path && one.mode === "proxy");
+  appLoginsOf(core).find((appLogin) => appLogin.path === path && appLogin.mode === "proxy");
 
 function sleepProblems(entry: ResolvedApp, core: Core): readonly Problem[] {
   const { path, app, entry: written } = entry;
@@ -135,13 +137,16 @@ function missingPort({ path, app }: AppEntry<App>, purpose: string): readonly Pr
 }
 
 function subscriptionProblems(entry: AppEntry<App>, core: Core): readonly Problem[] {
-  const subscriptions = subscriptionsOf(entry.app).map((one, index) => ({ ...one, index }));
+  const subscriptions = subscriptionsOf(entry.app).map((subscription, index) => ({
+    ...subscription,
+    index,
+  }));
   if (subscriptions.length === 0) return [];
   const login = proxyLoginOf(entry.path, core);
   const isOpen = (path: string): boolean =>
     login === undefined ||
-    (login.open ?? []).some((one) =>
-      one.endsWith("/*") ? path.startsWith(one.slice(0, -1)) : one === path,
+    (login.open ?? []).some((pattern) =>
+      pattern.endsWith("/*") ? path.startsWith(pattern.slice(0, -1)) : pattern === path,
     );
   const at = (index: number): string => `${entry.path}.subscribe[${index}]`;
   return [
@@ -196,7 +201,7 @@ export function checkServerless(own: Own, core: Core): readonly Problem[] {
     ...versionProblems(core),
     ...siteProblems(own, users, core),
     ...(needsEvents === undefined ? [] : [{ path, message, ...settingFix(path, true) }]),
-    ...users.filter(({ app }) => hasScaleToZero(app)).flatMap((one) => sleepProblems(one, core)),
-    ...users.flatMap((one) => subscriptionProblems(one, core)),
+    ...users.filter(({ app }) => hasScaleToZero(app)).flatMap((user) => sleepProblems(user, core)),
+    ...users.flatMap((user) => subscriptionProblems(user, core)),
   ];
 }

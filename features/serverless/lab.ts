@@ -91,7 +91,9 @@ async function run(
   const isTrue = owned
     .filter(({ kind }) => kind === "Deployment")
     .every(({ metadata }) =>
-      deployments.some((one) => one.metadata.name === metadata.name && isRolledOut(one)),
+      deployments.some(
+        (deployment) => deployment.metadata.name === metadata.name && isRolledOut(deployment),
+      ),
     );
   const conditions = ownConditions(owner, [
     { type: "Ready", isTrue, reason: "Simulated", message: "" },
@@ -102,18 +104,23 @@ async function run(
 async function reconcile(client: ApiClient): Promise<void> {
   const ready = new Set<string>();
   for (const [kind, kinds] of Object.entries(installedKinds)) {
-    for (const one of await client.list(operatorApi, kind)) {
-      if (objectsAt(one, "status", "conditions")[0]?.["status"] === "True") ready.add(kind);
+    for (const installation of await client.list(operatorApi, kind)) {
+      if (objectsAt(installation, "status", "conditions")[0]?.["status"] === "True")
+        ready.add(kind);
       const services = kind === "KnativeServing" ? kourierServices : [];
-      await run(client, one, [...kinds, ...services, ...workloadsOf(one)]);
+      await run(client, installation, [...kinds, ...services, ...workloadsOf(installation)]);
     }
   }
-  for (const one of ready.has("KnativeServing") ? await client.list(servingApi, "Service") : []) {
-    const template = objectAt(one, "spec", "template");
-    await run(client, one, [deploymentOf(one, one.metadata.name, template)]);
+  for (const service of ready.has("KnativeServing")
+    ? await client.list(servingApi, "Service")
+    : []) {
+    const template = objectAt(service, "spec", "template");
+    await run(client, service, [deploymentOf(service, service.metadata.name, template)]);
   }
-  for (const one of ready.has("KnativeEventing") ? await client.list(eventingApi, "Broker") : []) {
-    await run(client, one, []);
+  for (const broker of ready.has("KnativeEventing")
+    ? await client.list(eventingApi, "Broker")
+    : []) {
+    await run(client, broker, []);
   }
 }
 

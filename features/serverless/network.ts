@@ -25,5 +25,5 @@ export const closedNamespace = (namespace: string): PlannedObject =>
   policy(
     { name: "knative", namespace },
     {},
-    { ingress: [{ fromEndpoints: [{}] }, { fromEntities: nodes, toPorts: [tcp(8_443)] }] },
+    { ingress: [{ fromEndpoints: [{}] }, { fromEntities: nodes, toPorts: [tcp(8443)] }] },
   );

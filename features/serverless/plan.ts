@@ -37,7 +37,7 @@ function registriesOf(
   const harbor = valueAt(enabled.find(({ key }) => key === "harbor")?.own, "hostname");
   return [
     ...[images.busybox, images.oauth2Proxy, ...used].map(registryOfImage),
-    ...[registryOf(core.apps)?.hostname, harbor].flat().filter((one) => typeof one === "string"),
+    ...[registryOf(core.apps)?.hostname, harbor].flat().filter((host) => typeof host === "string"),
   ];
 }
 
@@ -64,7 +64,7 @@ export function planServerless(
   const { site = isNeededAtCore ? coreSite : bulkSite, idleSeconds } = own;
   const hasEvents = hasEventing(own, apps);
   const installations = hasEvents ? [serving, eventing] : [serving];
-  const pods = installations.flatMap((one) => plannedPods(one, site));
+  const pods = installations.flatMap((installation) => plannedPods(installation, site));
   const registries = registriesOf(apps.filter(hasScaleToZero), core, enabled);
   const domains = new Map(
     tenants.flatMap(({ namespace, domain }) => (domain === undefined ? [] : [[namespace, domain]])),

@@ -78,8 +78,10 @@ export interface Subscription {
 
 /** The entries of `subscribe` with their defaults. */
 export const subscriptionsOf = ({ subscribe = [] }: ServerlessApp): readonly Subscription[] =>
-  subscribe.map((one) =>
-    typeof one === "string" ? { type: one, path: "/" } : { ...one, path: one.path ?? "/" },
+  subscribe.map((subscription) =>
+    typeof subscription === "string"
+      ? { type: subscription, path: "/" }
+      : { ...subscription, path: subscription.path ?? "/" },
   );
 
 export const sendsEvents = (app: ServerlessApp): boolean => app.sendsEvents === true;

@@ -132,7 +132,7 @@ export const servingPolicies: readonly PlannedObject[] = [
     {
       egress: [
         dns,
-        { toEntities: [...nodes, "kube-apiserver"], toPorts: [443, 6_443].map(tcp) },
+        { toEntities: [...nodes, "kube-apiserver"], toPorts: [443, 6443].map(tcp) },
         publicAddresses,
       ],
     },

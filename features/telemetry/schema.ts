@@ -24,6 +24,6 @@ export type Telemetry = z.infer<typeof telemetrySchema>;
 
 export const namespace = "telemetry";
 /** Not that of `hybrid:monitoring`, which can be on too. */
-export const nodePort = 9_101;
+export const nodePort = 9101;
 export const authorizationKey = "telemetryAuthorization";
 export const authorizationSecret = { name: "authorization", key: "header" } as const;

@@ -45,7 +45,10 @@ const serverOf = ({ gitlabAgentServer }: Tenant, origin: string): string =>
 function egressRules(server: string) {
   const { hostname, port } = new URL(server);
   // Cilium learns the addresses of host names only from queries that a DNS rule matches.
-  const toPorts = dns.toPorts.map((one) => ({ ...one, rules: { dns: [{ matchPattern: "*" }] } }));
+  const toPorts = dns.toPorts.map((portRule) => ({
+    ...portRule,
+    rules: { dns: [{ matchPattern: "*" }] },
+  }));
   const host = isAddress(hostname)
     ? { toCIDR: [`${hostname}/32`] }
     : { toFQDNs: [{ matchName: hostname }] };

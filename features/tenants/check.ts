@@ -7,7 +7,7 @@ import { topologyOf } from "../../config/model/nodes/topology";
 import { managedZones } from "../../config/model/dns/managedZones";
 import { isWithin } from "../../config/sections/values/dnsNames";
 import { formatValue, type Problem } from "../../config/problems/problem";
-import type { CoreSettings } from "../../config/sections/settings";
+import type { CoreSettings, NodeSettings } from "../../config/sections/settings";
 import { serverTypes } from "../../config/sections/values/serverTypes";
 import type { ValidParts } from "../../config/sections/values/validParts";
 import { textOrEmpty, valueAt } from "../../config/base/values";
@@ -49,11 +49,13 @@ function overlaps(entries: readonly Entry[]): readonly Problem[] {
     ),
   ]);
   return listeners.flatMap(({ tenant, path, name }, index) => {
-    const other = listeners.find((one, at) =>
-      one.name === name ? at < index : one.tenant !== tenant && covers(one.name, name),
+    const rival = listeners.find((listener, at) =>
+      listener.name === name
+        ? at < index
+        : listener.tenant !== tenant && covers(listener.name, name),
     );
-    if (other === undefined) return [];
-    const message = `expected host names of one tenant only, got ${formatValue(name)}, which hybrid:${other.path} has too`;
+    if (rival === undefined) return [];
+    const message = `expected host names of one tenant only, got ${formatValue(name)}, which hybrid:${rival.path} has too`;
     return [problem(path, message, `change hybrid:${path}`)];
   });
 }
@@ -137,16 +139,16 @@ function reservedGroup({ path, name, group = name }: Entry, login: unknown): rea
   return groupClash(`${path}.group`, group, textOrEmpty(valueAt(login, "adminGroup")).trim());
 }
 
+/** Infinite for a node of unknown size. */
+function memoryGiBOf(node: ValidParts<NodeSettings> | undefined): number {
+  if (node?.site === "home") return (node.memoryMiB ?? Infinity) / 1_024;
+  if (node?.site !== "vps" || node.serverType === undefined) return Infinity;
+  return serverTypes[node.serverType].memoryGiB;
+}
+
 /** A quota above the memory of all nodes limits nothing. It is often meant as MiB. */
 function memoryProblems({ path, memoryGiB = 0 }: Entry, { nodes = [] }: Core): readonly Problem[] {
-  const sizes = nodes.map((node) =>
-    node?.site === "home"
-      ? (node.memoryMiB ?? Infinity) / 1_024
-      : node?.site === "vps" && node.serverType !== undefined
-        ? serverTypes[node.serverType].memoryGiB
-        : Infinity,
-  );
-  const totalGiB = Math.floor(sum(sizes));
+  const totalGiB = Math.floor(sum(nodes.map(memoryGiBOf)));
   if (nodes.length === 0 || memoryGiB <= totalGiB) return [];
   const key = `${path}.memoryGiB`;
   const message = `expected at most the ${totalGiB} GiB of all nodes, got ${memoryGiB}; this quota limits nothing`;
@@ -168,7 +170,9 @@ export function checkTenants(
   enabled: readonly string[] = [],
   written: Readonly<Record<string, unknown>> = {},
 ): readonly Problem[] {
-  const entries = own.flatMap((one, index) => (one ? [{ ...one, path: `tenants[${index}]` }] : []));
+  const entries = own.flatMap((tenant, index) =>
+    tenant ? [{ ...tenant, path: `tenants[${index}]` }] : [],
+  );
   return [
     ...versionProblems(core),
     ...nameProblems(entries),

@@ -14,7 +14,7 @@ export function tenantConsequences(
     .filter((urn) => urn.includes(":feature:tenants$kubernetes:core/v1:Namespace::"))
     .map((urn) => objectAt(resources, urn, "outputs", "metadata"));
   return completeTenants(own, core).flatMap(({ name, namespace, site }, index) => {
-    const metadata = namespaces.find((one) => one["name"] === namespace);
+    const metadata = namespaces.find((candidate) => candidate["name"] === namespace);
     const deployed = textAt(metadata, "annotations", tenantAnnotations.site);
     if (deployed === "" || deployed === site) return [];
     return [

@@ -80,7 +80,7 @@ function quota(
     "services.nodeports": "0",
     "services.loadbalancers": "0",
     ...objectCounts,
-    ...Object.fromEntries(requests.flatMap((one) => Object.entries(one.quota ?? {}))),
+    ...Object.fromEntries(requests.flatMap((request) => Object.entries(request.quota ?? {}))),
   };
   return kubernetesObject({
     apiVersion: "v1",

@@ -69,13 +69,13 @@ export function planTenants(
 ): Plan {
   const tenants = completeTenants(own, core);
   const requests = contentsOf(received);
-  const routesFrom = requests.flatMap((one) => one.routesFrom ?? []);
+  const routesFrom = requests.flatMap((request) => request.routesFrom ?? []);
   const role = tenantRole(requests.flatMap(({ rules = [] }) => rules));
   const withAgent = tenants.filter(({ gitlab }) => gitlab !== undefined);
   const byNamespace = (values: (tenant: Tenant) => Record<string, string>) =>
     Object.fromEntries(tenants.map((tenant) => [tenant.namespace, values(tenant)]));
   const kubectl: KubectlRequest = { mode: "kubectl", groups: tenants.map(({ group }) => group) };
-  const sectionOf = (key: string): unknown => enabled.find((one) => one.key === key)?.own;
+  const sectionOf = (key: string): unknown => enabled.find((feature) => feature.key === key)?.own;
   const login = sectionOf("login") as LoginSettings | undefined;
   const { requiredLabels = [] } = (sectionOf("admission") ?? {}) as Partial<Admission>;
   const monitoring = sectionOf("monitoring") as Monitoring | undefined;
@@ -114,10 +114,10 @@ export function planTenants(
       ...limitsOf(tenants, core, requests),
     ],
     releases: wantsMetrics(own) && !hasMonitoring ? [metricsRelease(core, "monitoring")] : [],
-    objects: tenants.flatMap((one) => [
-      accessOf(one),
-      ...agentOf(one, core),
-      ...repositoryOf(one, core),
+    objects: tenants.flatMap((tenant) => [
+      accessOf(tenant),
+      ...agentOf(tenant, core),
+      ...repositoryOf(tenant, core),
     ]),
     tenantListeners: tenants.flatMap(({ name, namespace, listeners }) =>
       listeners.map((hostname) => ({

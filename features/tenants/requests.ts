@@ -69,13 +69,16 @@ export const namespaceOf = (name: string): string => `tenant-${name}`;
 
 export function completeTenants(own: Tenants, core: Pick<CoreSettings, "nodes">): Tenant[] {
   const { bulkSite } = placementOf(core);
-  return own.map((one) => ({
-    ...one,
-    namespace: namespaceOf(one.name),
-    group: one.group ?? one.name,
-    site: one.site ?? bulkSite,
-    gitlab: one.gitlab === undefined ? undefined : gitlabGroupOf(one.gitlab),
-    listeners: [...(one.domain === undefined ? [] : [`*.${one.domain}`]), ...one.hostnames],
+  return own.map((tenant) => ({
+    ...tenant,
+    namespace: namespaceOf(tenant.name),
+    group: tenant.group ?? tenant.name,
+    site: tenant.site ?? bulkSite,
+    gitlab: tenant.gitlab === undefined ? undefined : gitlabGroupOf(tenant.gitlab),
+    listeners: [
+      ...(tenant.domain === undefined ? [] : [`*.${tenant.domain}`]),
+      ...tenant.hostnames,
+    ],
   }));
 }
 

@@ -98,8 +98,8 @@ export const bindingOf = (
     kind: "RoleBinding",
     metadata: { name: role, namespace },
     roleRef: { apiGroup: rbacGroup, kind: "ClusterRole", name: role },
-    subjects: subjects.map((one) => ({
-      ...one,
-      ...(one.kind === "Group" ? { apiGroup: rbacGroup } : { namespace }),
+    subjects: subjects.map((subject) => ({
+      ...subject,
+      ...(subject.kind === "Group" ? { apiGroup: rbacGroup } : { namespace }),
     })),
   });

@@ -19,7 +19,9 @@ export function backupAccess(
     .filter(({ verbs }) => verbs.includes("create"))
     .map(({ apiGroups, resources }) => ({
       apiGroups,
-      resources: resources.filter((one) => !one.includes("/") && !passing.includes(one)),
+      resources: resources.filter(
+        (resource) => !resource.includes("/") && !passing.includes(resource),
+      ),
       verbs: ["list"],
     }))
     .filter(({ resources }) => resources.length > 0);

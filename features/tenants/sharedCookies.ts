@@ -23,8 +23,9 @@ export function sharedCookies(
     ...enabled.map(({ own }) => textOrEmpty(valueAt(own, "hostname"))),
   ];
   return tenants.flatMap(({ listeners, sharesCookies }, index) => {
-    const otherOf = (name: string) => ofOwner.find((one) => domainOf(one) === domainOf(name));
-    const name = listeners.find((one) => otherOf(one) !== undefined);
+    const otherOf = (name: string) =>
+      ofOwner.find((ownerName) => domainOf(ownerName) === domainOf(name));
+    const name = listeners.find((listener) => otherOf(listener) !== undefined);
     if (name === undefined || sharesCookies === true) return [];
     return {
       path: `tenants[${index}].${name.startsWith("*.") ? "domain" : "hostnames"}`,

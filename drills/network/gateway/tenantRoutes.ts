@@ -109,13 +109,10 @@ async function table(
     if (envoy !== "later") continue;
     context.check(`${name}: without a Service`, await verdict(services.slice(1)), "rejects");
     const metrics = await context.stage.envoy.admin("/stats/prometheus");
-    const counters = envoyUpdates.flatMap((one) => [
-      `${one}_update_rejected`,
-      `${one}_update_success`,
-    ]);
+    const counters = envoyUpdates.flatMap(({ rejected, accepted }) => [rejected, accepted]);
     context.check(
       "missing metrics of the alert",
-      counters.filter((one) => !metrics.includes(`\nenvoy_${one}{`)),
+      counters.filter((counter) => !metrics.includes(`\n${counter}{`)),
       [],
     );
     context.check(

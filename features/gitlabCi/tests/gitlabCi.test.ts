@@ -54,7 +54,7 @@ it.each([
       String(app?.env["GITLAB_POST_RECONFIGURE_SCRIPT"]).includes("HYBRID_RUNNER_TOKEN"),
     ].filter((one) => one !== runner),
     registry: [
-      app?.routes?.["/v2"] === 5_000,
+      app?.routes?.["/v2"] === 5000,
       String(app?.env["GITLAB_OMNIBUS_CONFIG"]).includes("registry_external_url"),
       nodeHostnames(settingsOf(keys)).includes(hostname),
     ].filter((one) => one !== registry),
@@ -127,7 +127,7 @@ describe("the network policy of jobs", () => {
       network.connects(
         { namespace: "gitlab-jobs", labels: {} },
         { entity: "world", address },
-        8_006,
+        8006,
       );
     expect(["198.51.100.2", "203.0.113.2"].map(reaches)).toEqual([false, true]);
   });
@@ -159,7 +159,7 @@ describe("in the complete home example", () => {
 
   it("jobs and the runner reach GitLab and its registry through the Gateway", () => {
     for (const client of [job, manager]) {
-      const answers = [80, 5_000].flatMap((port) =>
+      const answers = [80, 5000].flatMap((port) =>
         network.callsRoute(client, podOf("gitlab"), port),
       );
       expect(answers).toEqual(["200", "200", "200", "200"]);
@@ -168,8 +168,8 @@ describe("in the complete home example", () => {
 
   it("a job reaches a tenant's host name from any node, but not its pod", () => {
     const pod = { namespace: "tenant-alice", labels: {} };
-    expect(network.callsRoute(job, pod, 8_080)).toEqual(["200", "200"]);
-    expect(network.connects(job, pod, 8_080)).toBe(false);
+    expect(network.callsRoute(job, pod, 8080)).toEqual(["200", "200"]);
+    expect(network.connects(job, pod, 8080)).toBe(false);
   });
 
   it("a job connects to no pod but CoreDNS, and only the runner to the API server", () => {
@@ -181,10 +181,8 @@ describe("in the complete home example", () => {
     expect(reached.map(({ id }) => id)).toEqual([]);
     expect(network.connects(job, coreDns, 53, "UDP")).toBe(true);
     const open = (client: typeof job) =>
-      [443, 2_379, 6_443, 10_250, 50_000].filter((port) =>
-        network.connects(client, apiServer, port),
-      );
-    expect([open(job), open(manager)]).toEqual([[443], [443, 6_443]]);
+      [443, 2379, 6443, 10250, 50000].filter((port) => network.connects(client, apiServer, port));
+    expect([open(job), open(manager)]).toEqual([[443], [443, 6443]]);
   });
 
   it("a job reaches the internet without mail, and of the LAN only HTTPS of the reverse proxy", () => {

@@ -40,14 +40,14 @@ export const authentik = {
       ...part("server"),
       // Pages of the administration take more than 1 GiB.
       size: { ...size(50, 512, 2_048), peakMiB: 1_024 },
-      ports: [authentikPods.port, 9_443, 9_300],
+      ports: [authentikPods.port, 9443, 9300],
       replicas: { path: "server.replicas", default: 1, count: 2 },
       isSpread: true,
     }),
     vpsWorkload("authentik-worker", "worker", {
       ...part("worker"),
       size: size(50, 448, 896),
-      ports: [9_000, 9_300],
+      ports: [9000, 9300],
       replicas: { path: "worker.replicas", default: 1 },
     }),
   ],

@@ -44,7 +44,7 @@ function yamlOf(value: unknown): string {
   // YAML takes these for line ends, or rejects them.
   return JSON.stringify(value).replaceAll(
     /[\u007f-\u009f\u2028\u2029\ufffe\uffff]/g,
-    (one) => String.raw`\u` + one.charCodeAt(0).toString(16).padStart(4, "0"),
+    (character) => String.raw`\u` + character.charCodeAt(0).toString(16).padStart(4, "0"),
   );
 }
 

@@ -66,9 +66,9 @@ describe("the key login", () => {
 
   it("names each published port beside the proxy once, and no other", () => {
     const ports = [
-      { port: 22_000, publish: true },
-      { port: 22_000, protocol: "udp", publish: true },
-      { port: 9_000 },
+      { port: 22000, publish: true },
+      { port: 22000, protocol: "udp", publish: true },
+      { port: 9000 },
     ];
     const apps = [{ ...wiki, login: "proxy", ports }];
     const { summary = [] } = planOf(settingsWith({ login: keycloak, apps }));

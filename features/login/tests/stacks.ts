@@ -24,7 +24,7 @@ const wanted: readonly LoginRequest[] = [
     client: "flows",
     title: "Flows",
     hostname: "flows.example.org",
-    service: { namespace: "board", name: "flows", port: 8_080 },
+    service: { namespace: "board", name: "flows", port: 8080 },
     groups: ["admins"],
   },
 ];
@@ -48,7 +48,7 @@ export const wiki = {
   name: "wiki",
   image: "ghcr.io/me/wiki:1.4.2",
   site: "home",
-  port: 8_080,
+  port: 8080,
   hostname: "wiki.example.org",
 };
 

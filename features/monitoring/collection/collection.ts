@@ -58,10 +58,10 @@ function neededFor<One extends Collected>(targets: readonly One[], alerts?: read
   if (alerts === undefined) return targets;
   const words = new Set(alerts.flatMap(({ expr }) => expr.match(/\w+/g) ?? []));
   return targets
-    .map((one) => ({
-      ...one,
+    .map((target) => ({
+      ...target,
       keepsAll: undefined,
-      metrics: one.metrics.filter((name) => words.has(name)),
+      metrics: target.metrics.filter((name) => words.has(name)),
     }))
     .filter(({ metrics }) => metrics.length > 0);
 }
@@ -145,7 +145,7 @@ export function collectionPlan(collection: Collection, core: CoreSettings): Plan
       namespacePolicy(namespace, openPort),
       scrapePolicy(scraper, targetsOf(scraper, core, requests)),
     ],
-    objects: workloads.flatMap((one) => objectsOf(one, core)),
+    objects: workloads.flatMap((workload) => objectsOf(workload, core)),
     pods: workloads.map((workload) => plannedPodsOf(workload, core)),
     ciliumValues: { prometheus: { enabled: true } },
     talosPatches: { controlplane: [controlPlanePatch] },
@@ -158,7 +158,7 @@ function portProblems(key: string, ports: readonly number[], core: ValidParts<Co
   const ofApps = completeAppsOf(core).flatMap(({ app }) => publishedPortsOf(app).flatMap(eachPort));
   const published = [...listed, ...ofApps];
   return ports
-    .filter((port) => published.some((one) => one?.port === port && one.protocol === "tcp"))
+    .filter((port) => published.some((entry) => entry?.port === port && entry.protocol === "tcp"))
     .map((port): Problem => ({
       path: key,
       message: `serves metrics on port ${port} of the nodes, which the stack file publishes`,
@@ -189,16 +189,16 @@ export function collectionProblems(
 ): readonly Problem[] {
   const { nodes = [], apps = [] } = core;
   const sites = nodes.flatMap((node) => (node?.site && isUntainted(node) ? [node.site] : []));
-  const [other] = sites;
+  const [firstSite] = sites;
   const ports = [etcdMetricsPort, nodePort, ciliumMetricsPort, envoyMetricsPort];
   return [
-    ...(site === undefined || other === undefined || sites.includes(site)
+    ...(site === undefined || firstSite === undefined || sites.includes(site)
       ? []
       : [
           {
             path: `${key}.site`,
             message: `expected a site with a node that runs workloads, got "${site}"`,
-            ...settingFix(`${key}.site`, other),
+            ...settingFix(`${key}.site`, firstSite),
           },
         ]),
     ...apps.flatMap((app, index) =>

@@ -9,7 +9,7 @@ import { configDirectory, fieldVariable, reads, type Workload } from "./workload
 /* An agent on each node reads its logs. It sends them to one collector, which alone reaches the destination. */
 
 export const collectorName = "collector";
-export const otlpPort = 4_318;
+export const otlpPort = 4318;
 
 export const collectorUrl = (namespace: string): string =>
   `http://${collectorName}.${namespace}.svc.cluster.local:${otlpPort}`;

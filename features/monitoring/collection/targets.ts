@@ -14,16 +14,37 @@ export interface NodeTarget extends Collected {
   readonly isAuthenticated?: true;
 }
 
-/** Words with a common prefix. */
-const named = (prefix: string, words: string): readonly string[] =>
-  words.split(/\s+/).map((word) => `${prefix}_${word}`);
-
 export const appName = "app.kubernetes.io/name";
-export const etcdMetricsPort = 2_381;
-export const ciliumMetricsPort = 9_962;
-export const envoyMetricsPort = 9_964;
-export const envoyUpdates = ["http_rds", "listener_manager_lds", "cluster_manager_cds"];
-export const exporterPorts = { state: 8_080, galera: 9_104, gpu: 9_835, prober: 9_115 } as const;
+export const etcdMetricsPort = 2381;
+export const ciliumMetricsPort = 9962;
+export const envoyMetricsPort = 9964;
+export const exporterPorts = { state: 8080, galera: 9104, gpu: 9835, prober: 9115 } as const;
+
+/** Envoy's counters for one type of configuration. */
+export interface EnvoyUpdate {
+  /** The label `resource` of its alert. */
+  readonly resource: string;
+  readonly rejected: string;
+  readonly accepted: string;
+}
+
+export const envoyUpdates: readonly EnvoyUpdate[] = [
+  {
+    resource: "envoy_http_rds_update",
+    rejected: "envoy_http_rds_update_rejected",
+    accepted: "envoy_http_rds_update_success",
+  },
+  {
+    resource: "envoy_listener_manager_lds_update",
+    rejected: "envoy_listener_manager_lds_update_rejected",
+    accepted: "envoy_listener_manager_lds_update_success",
+  },
+  {
+    resource: "envoy_cluster_manager_cds_update",
+    rejected: "envoy_cluster_manager_cds_update_rejected",
+    accepted: "envoy_cluster_manager_cds_update_success",
+  },
+];
 
 const secured = { isTls: true, isAuthenticated: true } as const;
 const ofControlPlane = { ...secured, isControlPlane: true } as const;
@@ -35,77 +56,108 @@ export const nodeExporterTarget = (port: number): NodeTarget => ({
   job: "node",
   port,
   keepsAll: true,
-  metrics: named(
-    "node",
-    `boot_time_seconds cpu_seconds_total load1 memory_MemAvailable_bytes memory_MemTotal_bytes
-    filesystem_avail_bytes filesystem_size_bytes disk_read_bytes_total disk_written_bytes_total
-    disk_io_time_seconds_total network_receive_bytes_total network_transmit_bytes_total`,
-  ),
+  metrics: [
+    "node_boot_time_seconds",
+    "node_cpu_seconds_total",
+    "node_load1",
+    "node_memory_MemAvailable_bytes",
+    "node_memory_MemTotal_bytes",
+    "node_filesystem_avail_bytes",
+    "node_filesystem_size_bytes",
+    "node_disk_read_bytes_total",
+    "node_disk_written_bytes_total",
+    "node_disk_io_time_seconds_total",
+    "node_network_receive_bytes_total",
+    "node_network_transmit_bytes_total",
+  ],
 });
 
 export const kubernetesTargets: readonly NodeTarget[] = [
   {
     job: "kubelet",
-    port: 10_250,
+    port: 10250,
     ...secured,
-    metrics: named(
-      "kubelet",
-      "running_pods volume_stats_available_bytes volume_stats_capacity_bytes volume_stats_used_bytes",
-    ),
+    metrics: [
+      "kubelet_running_pods",
+      "kubelet_volume_stats_available_bytes",
+      "kubelet_volume_stats_capacity_bytes",
+      "kubelet_volume_stats_used_bytes",
+    ],
   },
   {
     job: "containers",
-    port: 10_250,
+    port: 10250,
     path: "/metrics/resource",
     ...secured,
-    metrics: named("container", "cpu_usage_seconds_total memory_working_set_bytes"),
+    metrics: ["container_cpu_usage_seconds_total", "container_memory_working_set_bytes"],
   },
   {
     job: "apiserver",
-    port: 6_443,
+    port: 6443,
     ...ofControlPlane,
-    metrics: named("apiserver", "request_total current_inflight_requests"),
+    metrics: ["apiserver_request_total", "apiserver_current_inflight_requests"],
   },
   {
     job: "controller-manager",
-    port: 10_257,
+    port: 10257,
     ...ofControlPlane,
     metrics: ["workqueue_depth", "leader_election_master_status"],
   },
-  { job: "scheduler", port: 10_259, ...ofControlPlane, metrics: ["scheduler_pending_pods"] },
+  { job: "scheduler", port: 10259, ...ofControlPlane, metrics: ["scheduler_pending_pods"] },
   {
     job: "etcd",
     port: etcdMetricsPort,
     isControlPlane: true,
-    metrics: named(
-      "etcd",
-      `server_has_leader server_leader_changes_seen_total server_quota_backend_bytes
-      mvcc_db_total_size_in_bytes disk_wal_fsync_duration_seconds_bucket
-      network_peer_round_trip_time_seconds_bucket`,
-    ),
+    metrics: [
+      "etcd_server_has_leader",
+      "etcd_server_leader_changes_seen_total",
+      "etcd_server_quota_backend_bytes",
+      "etcd_mvcc_db_total_size_in_bytes",
+      "etcd_disk_wal_fsync_duration_seconds_bucket",
+      "etcd_network_peer_round_trip_time_seconds_bucket",
+    ],
   },
 ];
 
 /** The jobs `link` (a TCP connection to each node) and `hostname` (an HTTPS request to each host name). */
-export const probeMetrics = named(
-  "probe",
-  "success duration_seconds failed_due_to_regex http_status_code ssl_earliest_cert_expiry",
-);
+export const probeMetrics: readonly string[] = [
+  "probe_success",
+  "probe_duration_seconds",
+  "probe_failed_due_to_regex",
+  "probe_http_status_code",
+  "probe_ssl_earliest_cert_expiry",
+];
 
 /** 1 or 0. A success or a redirect counts also without Envoy's header, which a proxy may remove. */
 export const hostnameFails = `1 - probe_success{job="hostname"} - probe_failed_due_to_regex * (probe_http_status_code < bool 400)`;
 
-const stateMetrics = named(
-  "kube",
-  `node_info node_status_condition node_status_allocatable pod_info pod_status_phase
-  pod_container_status_running
-  pod_container_status_restarts_total pod_container_resource_requests pod_container_resource_limits
-  deployment_spec_replicas deployment_status_replicas_available statefulset_created statefulset_replicas
-  statefulset_status_replicas_ready persistentvolumeclaim_info
-  persistentvolumeclaim_resource_requests_storage_bytes cronjob_created
-  cronjob_spec_suspend cronjob_status_active cronjob_status_last_schedule_time
-  cronjob_status_last_successful_time job_created job_failed job_owner job_status_completion_time`,
-);
+const stateMetrics = [
+  "kube_node_info",
+  "kube_node_status_condition",
+  "kube_node_status_allocatable",
+  "kube_pod_info",
+  "kube_pod_status_phase",
+  "kube_pod_container_status_running",
+  "kube_pod_container_status_restarts_total",
+  "kube_pod_container_resource_requests",
+  "kube_pod_container_resource_limits",
+  "kube_deployment_spec_replicas",
+  "kube_deployment_status_replicas_available",
+  "kube_statefulset_created",
+  "kube_statefulset_replicas",
+  "kube_statefulset_status_replicas_ready",
+  "kube_persistentvolumeclaim_info",
+  "kube_persistentvolumeclaim_resource_requests_storage_bytes",
+  "kube_cronjob_created",
+  "kube_cronjob_spec_suspend",
+  "kube_cronjob_status_active",
+  "kube_cronjob_status_last_schedule_time",
+  "kube_cronjob_status_last_successful_time",
+  "kube_job_created",
+  "kube_job_failed",
+  "kube_job_owner",
+  "kube_job_status_completion_time",
+];
 
 export const hasGalera = ({ dns }: CoreSettings): boolean => dns.zones.length > 0;
 export const hasGpu = ({ inference }: CoreSettings): boolean => inference.hostname !== undefined;
@@ -116,39 +168,44 @@ const platformTargets = (core: CoreSettings): readonly Target[] => [
     namespace: charts.cilium.namespace,
     labels: { "k8s-app": "cilium" },
     port: ciliumMetricsPort,
-    metrics: named(
-      "cilium",
-      "drop_count_total forward_count_total endpoint_state node_health_connectivity_status",
-    ),
+    metrics: [
+      "cilium_drop_count_total",
+      "cilium_forward_count_total",
+      "cilium_endpoint_state",
+      "cilium_node_health_connectivity_status",
+    ],
   },
   {
     job: "gateway",
     namespace: charts.cilium.namespace,
     labels: { "k8s-app": "cilium-envoy" },
     port: envoyMetricsPort,
-    metrics: named(
-      "envoy",
-      `cluster_upstream_rq_total cluster_upstream_rq_xx cluster_upstream_rq_time_bucket
-      http_downstream_rq_xx http_downstream_cx_active
-      ${envoyUpdates.map((one) => `${one}_update_rejected ${one}_update_success`).join(" ")}`,
-    ),
+    metrics: [
+      "envoy_cluster_upstream_rq_total",
+      "envoy_cluster_upstream_rq_xx",
+      "envoy_cluster_upstream_rq_time_bucket",
+      "envoy_http_downstream_rq_xx",
+      "envoy_http_downstream_cx_active",
+      ...envoyUpdates.flatMap(({ rejected, accepted }) => [rejected, accepted]),
+    ],
   },
   {
     job: "cert-manager",
     namespace: charts.certManager.namespace,
     labels: { [appName]: "cert-manager", "app.kubernetes.io/component": "controller" },
-    port: 9_402,
+    port: 9402,
     hasOwnLabels: true,
-    metrics: named(
-      "certmanager_certificate",
-      "expiration_timestamp_seconds renewal_timestamp_seconds ready_status",
-    ),
+    metrics: [
+      "certmanager_certificate_expiration_timestamp_seconds",
+      "certmanager_certificate_renewal_timestamp_seconds",
+      "certmanager_certificate_ready_status",
+    ],
   },
   {
     job: "external-secrets",
     namespace: charts.externalSecrets.namespace,
     labels: { [appName]: charts.externalSecrets.name },
-    port: 8_080,
+    port: 8080,
     hasOwnLabels: true,
     metrics: ["externalsecret_status_condition"],
   },
@@ -156,13 +213,15 @@ const platformTargets = (core: CoreSettings): readonly Target[] => [
     job: "vault",
     namespace: charts.vault.namespace,
     labels: { [appName]: core.vault.flavor, component: "server" },
-    port: 8_200,
+    port: 8200,
     path: "/v1/sys/metrics?format=prometheus",
     isTls: true,
-    metrics: named(
-      "vault",
-      "core_active core_unsealed core_handle_request_count autopilot_failure_tolerance",
-    ),
+    metrics: [
+      "vault_core_active",
+      "vault_core_unsealed",
+      "vault_core_handle_request_count",
+      "vault_autopilot_failure_tolerance",
+    ],
   },
 ];
 
@@ -171,13 +230,19 @@ const dnsTargets = (scraper: string): readonly Target[] => [
     job: "powerdns",
     namespace: "dns",
     labels: { [appName]: "pdns" },
-    port: 8_081,
+    port: 8081,
     keepsAll: true,
-    metrics: named(
-      "pdns_auth",
-      `udp_queries tcp_queries servfail_packets nxdomain_packets latency qsize_q backend_queries
-      packetcache_hit packetcache_miss`,
-    ),
+    metrics: [
+      "pdns_auth_udp_queries",
+      "pdns_auth_tcp_queries",
+      "pdns_auth_servfail_packets",
+      "pdns_auth_nxdomain_packets",
+      "pdns_auth_latency",
+      "pdns_auth_qsize_q",
+      "pdns_auth_backend_queries",
+      "pdns_auth_packetcache_hit",
+      "pdns_auth_packetcache_miss",
+    ],
   },
   {
     job: "galera",
@@ -186,11 +251,13 @@ const dnsTargets = (scraper: string): readonly Target[] => [
     port: exporterPorts.galera,
     metrics: [
       "mysql_up",
-      ...named(
-        "mysql_global_status",
-        `queries threads_connected wsrep_cluster_size wsrep_local_state wsrep_ready
-        wsrep_flow_control_paused wsrep_local_recv_queue`,
-      ),
+      "mysql_global_status_queries",
+      "mysql_global_status_threads_connected",
+      "mysql_global_status_wsrep_cluster_size",
+      "mysql_global_status_wsrep_local_state",
+      "mysql_global_status_wsrep_ready",
+      "mysql_global_status_wsrep_flow_control_paused",
+      "mysql_global_status_wsrep_local_recv_queue",
     ],
   },
 ];
@@ -200,7 +267,7 @@ const inferenceTargets = (scraper: string): readonly Target[] => [
     job: "inference",
     namespace: "inference",
     labels: { [appName]: "inference" },
-    port: 9_113,
+    port: 9113,
     keepsAll: true,
     metrics: ["inference_proxy_connections"],
   },
@@ -208,7 +275,7 @@ const inferenceTargets = (scraper: string): readonly Target[] => [
     job: "ollama",
     namespace: "inference",
     labels: { [appName]: "inference" },
-    port: 9_113,
+    port: 9113,
     path: "/gpu",
     metrics: ["inference_gpu_found"],
   },
@@ -217,11 +284,14 @@ const inferenceTargets = (scraper: string): readonly Target[] => [
     namespace: scraper,
     labels: { [appName]: "gpu-exporter" },
     port: exporterPorts.gpu,
-    metrics: named(
-      "nvidia_smi",
-      `command_exit_code utilization_gpu_ratio memory_used_bytes memory_total_bytes temperature_gpu
-      power_draw_watts`,
-    ),
+    metrics: [
+      "nvidia_smi_command_exit_code",
+      "nvidia_smi_utilization_gpu_ratio",
+      "nvidia_smi_memory_used_bytes",
+      "nvidia_smi_memory_total_bytes",
+      "nvidia_smi_temperature_gpu",
+      "nvidia_smi_power_draw_watts",
+    ],
   },
 ];
 

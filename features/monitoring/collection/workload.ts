@@ -171,8 +171,8 @@ export function objectsOf(
   const unawaited = { ...metadata, annotations: skipAwait };
   const matchLabels = { [appName]: name };
   const spec = { selector: { matchLabels }, template: templateOf(workload) };
-  const ports = workload.containers.flatMap((one) =>
-    one.port === undefined ? [] : { name: one.name, port: one.port },
+  const ports = workload.containers.flatMap((container) =>
+    container.port === undefined ? [] : { name: container.name, port: container.port },
   );
   const controller = site
     ? kubernetesObject({

@@ -20,16 +20,20 @@ const sources = {
 
 const sourceOf = ({ kind }: Panel): keyof typeof sources => (kind === "logs" ? "logs" : "metrics");
 
-function thresholds(limits: Limits | undefined): grafana.ThresholdsConfigBuilder {
-  const step = (value: number | null, color: string): grafana.Threshold => ({ value, color });
-  const steps =
-    limits === undefined
-      ? [step(null, "blue")]
-      : limits.red > limits.orange
-        ? [step(null, "green"), step(limits.orange, "orange"), step(limits.red, "red")]
-        : [step(null, "red"), step(limits.red, "orange"), step(limits.orange, "green")];
-  return new grafana.ThresholdsConfigBuilder().mode(grafana.ThresholdsMode.Absolute).steps(steps);
+const step = (value: number | null, color: string): grafana.Threshold => ({ value, color });
+
+function stepsOf(limits: Limits | undefined): grafana.Threshold[] {
+  if (limits === undefined) return [step(null, "blue")];
+  const { orange, red } = limits;
+  const isHigherWorse = red > orange;
+  if (isHigherWorse) return [step(null, "green"), step(orange, "orange"), step(red, "red")];
+  return [step(null, "red"), step(red, "orange"), step(orange, "green")];
 }
+
+const thresholds = (limits: Limits | undefined): grafana.ThresholdsConfigBuilder =>
+  new grafana.ThresholdsConfigBuilder()
+    .mode(grafana.ThresholdsMode.Absolute)
+    .steps(stepsOf(limits));
 
 const lastValue = (): common.ReduceDataOptionsBuilder =>
   new common.ReduceDataOptionsBuilder().calcs(["lastNotNull"]);

@@ -28,8 +28,8 @@ export function dashboardsOf(settings: Settings): readonly Dashboard[] {
 /** The JSON of each dashboard by its file name. */
 export const dashboardFiles = (settings: Settings): Readonly<Record<string, string>> =>
   Object.fromEntries(
-    dashboardsOf(settings).map((one) => [
-      `${one.name}.json`,
-      `${JSON.stringify(buildDashboard(one))}\n`,
+    dashboardsOf(settings).map((dashboard) => [
+      `${dashboard.name}.json`,
+      `${JSON.stringify(buildDashboard(dashboard))}\n`,
     ]),
   );

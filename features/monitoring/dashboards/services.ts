@@ -17,9 +17,8 @@ export const backendsIn = (namespaces: string): string =>
   `envoy_cluster_name=~".+/(${namespaces})_[^/]+"`;
 
 const queries = `${rate("pdns_auth_udp_queries")} + ${rate("pdns_auth_tcp_queries")}`;
-const [hits, misses] = ["hit", "miss"].map(
-  (kind) => `sum(${rate(`pdns_auth_packetcache_${kind}`)})`,
-);
+const hits = `sum(${rate("pdns_auth_packetcache_hit")})`;
+const misses = `sum(${rate("pdns_auth_packetcache_miss")})`;
 
 export const dnsDashboard = (core: CoreSettings): Dashboard => ({
   name: "dns",

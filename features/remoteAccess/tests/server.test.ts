@@ -12,7 +12,7 @@ import { device, laptop, login, ownOf, phone, sectionsWith, settingsWith } from 
 const image = "example.org/app:1";
 const apps = [
   { name: "media", image, port: 80, hostname: "media.home.example.org", access: "home" },
-  { name: "mqtt", image, access: "home", ports: [{ port: 1_883, publish: true }, { port: 9_001 }] },
+  { name: "mqtt", image, access: "home", ports: [{ port: 1883, publish: true }, { port: 9001 }] },
 ];
 const devices = [laptop, phone];
 
@@ -32,7 +32,7 @@ describe("the filter", () => {
   );
   const ofAdmins = [
     ...ofUsers,
-    ...[6_443, 50_000].map((port) => `{ 192.0.2.1, 192.168.1.10, 192.168.1.11 } tcp dport ${port}`),
+    ...[6443, 50000].map((port) => `{ 192.0.2.1, 192.168.1.10, 192.168.1.11 } tcp dport ${port}`),
   ];
 
   it("opens the APIs only to administrators, and Proxmox only with its setting", () => {
@@ -64,7 +64,7 @@ it("derives the public key of RFC 7748", () => {
 });
 
 it("passes the pack with every key, opens its port, and shows only the public key", async () => {
-  const sections = sectionsWith({ devices, port: 4_500, proxmox: ["192.168.1.2"] }, { apps });
+  const sections = sectionsWith({ devices, port: 4500, proxmox: ["192.168.1.2"] }, { apps });
   const { requests } = await recordStack(sections, features);
   expect(await packViolations(sections, requests)).toEqual([]);
   const firewall = requests.find(({ type }) => type.endsWith(":Firewall"));
@@ -111,7 +111,7 @@ it.each<[string, string, ...Parameters<typeof sectionsWith>]>([
   ],
   ["the LAN as its network", "cidr", { cidr: "192.168.1.0/24", devices }],
   ["a public network", "cidr", { cidr: "198.51.100.0/24" }],
-  ["the port of KubeSpan", "port", { port: 51_820 }],
+  ["the port of KubeSpan", "port", { port: 51820 }],
   ["the port of the name servers", "port", { port: 53 }],
   [
     "an application on its port",
@@ -123,7 +123,7 @@ it.each<[string, string, ...Parameters<typeof sectionsWith>]>([
           name: "a",
           image,
           site: "vps",
-          ports: [{ port: 51_821, protocol: "udp", publish: true }],
+          ports: [{ port: 51821, protocol: "udp", publish: true }],
         },
       ],
     },

@@ -62,7 +62,7 @@ describe("in a stack with foreign names in its records, the scan", () => {
     expect(network().callsRoute(job, podOf("shop"), 8080)).toEqual(["200", "200"]);
     const pods = ["shop", "worker", "vault"].map(podOf);
     expect(pods.filter((pod) => network().connects(job, pod, 8080))).toEqual([]);
-    const ports = [22, 443, 6443, 10_250, 50_000];
+    const ports = [22, 443, 6443, 10250, 50000];
     expect(ports.filter((port) => network().connects(job, { entity: "host" }, port))).toEqual([
       443,
     ]);

@@ -32,7 +32,7 @@ import {
 
 const objectName = `bucket-${name}`;
 const bucketName = `{{ $tenant }}.${name}`;
-const sitePort = 8_080;
+const sitePort = 8080;
 
 /** The tenant can run any command in these pods, so they have only its own key. */
 const pod = (script: string, container: ContainerSpec) => ({

@@ -90,9 +90,9 @@ export const database: Kind = {
       [`count/clusters.${cnpgGroup}`]: String(most),
       "count/leases.coordination.k8s.io": String(most * leaseAttempts),
     },
-    ingress: [{ fromEndpoints: [podsOf(cloudNativePg.namespace, {})], toPorts: [tcp(8_000)] }],
+    ingress: [{ fromEndpoints: [podsOf(cloudNativePg.namespace, {})], toPorts: [tcp(8000)] }],
     // An instance reads its `Cluster`.
-    egress: [{ toEntities: ["kube-apiserver"], toPorts: [tcp(6_443)] }],
+    egress: [{ toEntities: ["kube-apiserver"], toPorts: [tcp(6443)] }],
   },
 };
 

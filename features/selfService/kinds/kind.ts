@@ -55,7 +55,9 @@ export const composedSecret = (prefix: string, values: Readonly<Record<string, s
     apiVersion: "v1",
     kind: "Secret",
     metadata: { name: `${prefix}-${name}` },
-    data: Object.fromEntries(Object.entries(values).map(([key, one]) => [key, `{{ ${one} }}`])),
+    data: Object.fromEntries(
+      Object.entries(values).map(([key, expression]) => [key, `{{ ${expression} }}`]),
+    ),
   });
 
 /** Lines that apply once another Secret exists. `$source` has its data. */
@@ -89,19 +91,19 @@ const variables = [
 ];
 
 /** The composition, and then the definition that enforces it. */
-export function kindObjects(one: Kind): readonly PlannedObject[] {
-  const { kind } = one;
-  const plural = pluralOf(one);
+export function kindObjects(ownKind: Kind): readonly PlannedObject[] {
+  const { kind } = ownKind;
+  const plural = pluralOf(ownKind);
   const fullName = `${plural}.${group}`;
   const input = {
     apiVersion: "gotemplating.fn.crossplane.io/v1beta1",
     kind: "GoTemplate",
     source: "Inline",
-    inline: { template: [...variables, ...one.template].join("\n") },
+    inline: { template: [...variables, ...ownKind.template].join("\n") },
   };
   const openAPIV3Schema = {
     type: "object",
-    properties: { spec: { type: "object", ...one.spec } },
+    properties: { spec: { type: "object", ...ownKind.spec } },
   };
   return [
     {

@@ -9,8 +9,8 @@ describe("scaleToZero", () => {
     ["volumes", { volumes: { "/data": 1 } }],
     ["ports", { ports: [{ port: 22 }] }],
     ["schedule", { schedule: "0 * * * *", port: undefined, hostname: undefined }],
-    ["grpcPort", { port: 8_080, grpcPort: 8_080 }],
-    ["routes", { routes: { "/static": 8_081 } }],
+    ["grpcPort", { port: 8080, grpcPort: 8080 }],
+    ["routes", { routes: { "/static": 8081 } }],
     ["access: home", { access: "home" }],
     ["cache", { cache: "valkey" }],
     ["sidecar: true", { containers: [{ name: "db", sidecar: true }] }],
@@ -23,9 +23,9 @@ describe("scaleToZero", () => {
 
   it.each([
     ["port", { port: undefined, hostname: undefined }],
-    ["port", { port: 9_090 }],
-    ["metrics", { metrics: { port: 9_091 } }],
-    ["env", { env: { PORT: 3_000 } }],
+    ["port", { port: 9090 }],
+    ["metrics", { metrics: { port: 9091 } }],
+    ["env", { env: { PORT: 3000 } }],
     ["env", { env: { K_SERVICE: "api" } }],
     ["containers[0].name", { containers: [{ name: "queue-proxy" }] }],
   ])("reports a %s that Knative would reject", (key, more) => {

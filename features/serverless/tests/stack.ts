@@ -13,7 +13,7 @@ export const app = (name: string, more: object = {}) => ({
   name,
   image: `ghcr.io/me/${name}:1.4.2`,
   site: "home",
-  port: 8_080,
+  port: 8080,
   ...more,
 });
 

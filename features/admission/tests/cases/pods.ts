@@ -68,16 +68,16 @@ export const podCases: Readonly<Record<string, Cases>> = {
     refused: [
       ["Ollama on all addresses", ollama("0.0.0.0")],
       ["Ollama with its default", running({ image: "ollama/ollama" })],
-      ["Ollama with a port", ollama("127.0.0.1", { ports: [{ containerPort: 11_434 }] })],
-      ["a Service of its port", service({ port: 11_434 })],
+      ["Ollama with a port", ollama("127.0.0.1", { ports: [{ containerPort: 11434 }] })],
+      ["a Service of its port", service({ port: 11434 })],
       ["a Service of its named port", service({ port: 80, targetPort: "ollama" })],
-      ["a route", route({ rules: [{ backendRefs: [{ name: "llm", port: 11_434 }] }] })],
-      ["an Ingress", ingress({ port: 11_434 })],
+      ["a route", route({ rules: [{ backendRefs: [{ name: "llm", port: 11434 }] }] })],
+      ["an Ingress", ingress({ port: 11434 })],
     ],
     accepted: [
       ["Ollama on localhost", ollama("127.0.0.1:11434")],
       ["another image", running({ image: "ghcr.io/me/ollama-proxy:1.0.0" })],
-      ["a Service of the proxy", service({ port: 11_434, targetPort: 8080 })],
+      ["a Service of the proxy", service({ port: 11434, targetPort: 8080 })],
     ],
   },
   "credentials-are-not-literals": {
