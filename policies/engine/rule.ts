@@ -135,7 +135,7 @@ type ShownFinding = Pick<Finding, "subject" | "actual" | "expected" | "urn" | "a
 function shownFinding(finding: Finding, texts: RuleTexts<Thresholds>, urn: string): ShownFinding {
   const subject = stableSubject(finding.subject);
   const fix = patchFix(texts.name, urn) ?? finding.fix;
-  // The subjects that are not printed must not make a value count as a secret of this finding.
+  // Only what is printed is searched for secrets.
   const { earlierVolumes: _volumes, formerSubjects: _subjects, ...printed } = finding;
   const shown = withoutSecrets({ ...printed, subject, fix }, urn);
   return { ...shown, fix: shown.fix ?? texts.remediationSteps };

@@ -41,22 +41,33 @@ interface Parts extends Readonly<Record<"subject" | "actual" | "expected", strin
   readonly allowedBy?: object | undefined;
 }
 
+/** The texts of a resource. The arguments of a chart can be in a child that carries them. */
+function textsAt(urn: string): Texts {
+  const carrier = [...programInputs.byUrn.values()].find(
+    ({ type, opts }) => type === resourceType.unregisteredObjects && opts.parent === urn,
+  );
+  const resource = carrier ?? programInputs.byUrn.get(urn);
+  return resource ? textsOf(resource) : { clear: [], secrets: [], fields: [], keys: [] };
+}
+
+/** The secrets of any resource that a finding contains. */
+function programSecretsIn(finding: Parts): readonly string[] {
+  const all = [...programInputs.byUrn.values()].map(textsOf);
+  const json = JSON.stringify(finding);
+  const isInFinding = (secret: string): boolean =>
+    json.includes(JSON.stringify(secret).slice(1, -1));
+  // The name of a Service stays, although a Secret repeats it.
+  const isPublished = (secret: string): boolean =>
+    all.some(({ clear }) => clear.some((text) => text.includes(secret)));
+  return all
+    .flatMap(({ secrets }) => secrets)
+    .filter((secret) => secret.length > 3 && isInFinding(secret) && !isPublished(secret));
+}
+
 /** The parts of a finding without the secrets of the program, and without pieces of those of its resource. */
 export function withoutSecrets<Finding extends Parts>(finding: Finding, urn: string): Finding {
-  const resources = [...programInputs.byUrn.values()];
-  const resource =
-    resources.find(
-      ({ type, opts }) => type === resourceType.unregisteredObjects && opts.parent === urn,
-    ) ?? programInputs.byUrn.get(urn);
-  const { clear = [], secrets = [], fields = [], keys = [] } = resource ? textsOf(resource) : {};
-  const all = resources.map(textsOf);
-  const json = JSON.stringify(finding);
-  // The name of a Service stays, although a Secret repeats it.
-  const ofOthers = all
-    .flatMap((texts) => texts.secrets)
-    .filter((secret) => secret.length > 3 && json.includes(JSON.stringify(secret).slice(1, -1)))
-    .filter((secret) => !all.some((texts) => texts.clear.some((text) => text.includes(secret))));
-  const whole = [...secrets, ...ofOthers];
+  const { clear, secrets, fields, keys } = textsAt(urn);
+  const whole = [...secrets, ...programSecretsIn(finding)];
   const hide = (text: string, values: readonly string[], bare: readonly string[] = []): string =>
     masked(withoutDecrypted(text), secretMask, {
       anywhere: [
@@ -68,17 +79,16 @@ export function withoutSecrets<Finding extends Parts>(finding: Finding, urn: str
   const { subject, actual, expected, fix, allowedBy } = finding;
   const shown = hide(actual, [...whole, ...secrets.flatMap(piecesOf), ...keys], fields);
   const unpublished = whole.filter((secret) => !clear.includes(secret));
+  const unpublishedFields = fields.filter((field) => !clear.includes(field));
+  // Settings that allow a secret value would print it.
   const offer = JSON.stringify(allowedBy ?? {});
+  const canOffer = shown === actual && hide(offer, whole, fields) === offer;
   return {
     ...finding,
-    subject: hide(
-      subject,
-      unpublished,
-      fields.filter((field) => !clear.includes(field)),
-    ),
+    subject: hide(subject, unpublished, unpublishedFields),
     actual: shown,
     expected: hide(expected, unpublished),
     fix: fix && hide(fix, unpublished),
-    allowedBy: shown === actual && hide(offer, whole, fields) === offer ? allowedBy : undefined,
+    allowedBy: canOffer ? allowedBy : undefined,
   };
 }
