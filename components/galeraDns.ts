@@ -24,21 +24,17 @@ import {
 import { installChart } from "./helm/charts";
 import { openDigest } from "./workloads/configHash";
 
+/** The complete arguments. With `{ cluster }`, they come from that cluster. */
 export interface GaleraDnsArgs extends Dependencies {
   /** A validated stack file with at least one zone. */
   readonly settings: Pick<Settings, "dns" | "nodes" | "network"> &
     Partial<Pick<Settings, "cluster" | "backup">>;
+  /** The passwords of the database, and the key of the API of PowerDNS. A PersistentAuth has them. */
   readonly credentials: DnsCredentials;
   /** Required if the stack file configures backups. */
   readonly backupKeys?: BackupKeys | undefined;
   /** All nodes. Only the addresses of nodes with a name server are used, and they must be public. */
   readonly nodes: readonly { readonly name: string; readonly address: pulumi.Input<string> }[];
-}
-
-function argsOf({ cluster }: InCluster): GaleraDnsArgs {
-  const { settings, auth: credentials, nodes } = cluster;
-  requireSetting("dns.zones", settings.dns.zones[0], "GaleraDns");
-  return { settings, credentials, nodes, backupKeys: backupKeysOf(cluster, settings.dns.backup) };
 }
 
 /** Authoritative DNS for the owner's zones. It answers as long as one name server runs. */
@@ -50,53 +46,35 @@ export class GaleraDns extends pulumi.ComponentResource {
   /** Backup target, or what is lost without backups. */
   public readonly backups: string;
 
+  /**
+   * @param name the prefix of the names of its resources
+   * @param inputs a cluster with `dns.zones`, or the complete arguments
+   */
   public constructor(
     name: string,
     inputs: WithInputs<GaleraDnsArgs> | InCluster,
     options?: pulumi.ComponentResourceOptions,
   ) {
     const [args, opts] = joinCluster(
-      { type: "GaleraDns", name, expand: argsOf, section: ({ settings: { dns } }) => ({ dns }) },
+      {
+        type: "GaleraDns",
+        name,
+        expand: argsFromCluster,
+        section: ({ settings }) => ({ dns: settings.dns }),
+      },
       inputs,
       options,
     );
     const { settings, credentials, backupKeys, nodes } = args;
-    const dependsOn = dependenciesOf(args);
     const { dns } = settings;
+    const dependsOn = dependenciesOf(args);
     const plans = planZones(dns);
     const zoneNames = plans.map((plan) => plan.name);
     super("hybrid:dns:GaleraDns", name, { zoneNames }, opts);
-    const child = { parent: this };
-    const placement = placementOf(settings);
-    const addressOf = (node: string): pulumi.Output<string> => {
-      const found = nodes.find((candidate) => candidate.name === node);
-      if (found === undefined) {
-        throw new pulumi.ResourceError(
-          `dns.nameServers: expected the name of a node, got '${node}'`,
-          this,
-        );
-      }
-      return pulumi.output(found.address);
-    };
+    const addressOf = (node: string): pulumi.Output<string> => nodeAddress(nodes, node, this);
 
-    const namespace = new k8s.core.v1.Namespace(
-      name,
-      {
-        metadata: {
-          name: dnsNamespace,
-          // Until an update has replaced them, the name servers of 0.3.0 need host ports.
-          labels: { "pod-security.kubernetes.io/enforce": "privileged" },
-        },
-      },
-      { ...child, dependsOn: [...dependsOn], protect: true },
-    );
-    for (const [policy, spec] of Object.entries(networkPolicies)) {
-      new k8s.networking.v1.NetworkPolicy(
-        `${name}-${policy}`,
-        { metadata: { name: policy, namespace: dnsNamespace }, spec },
-        { ...child, dependsOn: [namespace] },
-      );
-    }
+    // The database, and the name servers that answer from it.
+    const namespace = createNamespace(name, dependsOn, this);
     const database = createGaleraDatabase(
       name,
       { settings, credentials, backupKeys, namespace, dependsOn },
@@ -108,14 +86,17 @@ export class GaleraDns extends pulumi.ComponentResource {
       { settings, credentials, endpoints, namespace, dependsOn: database },
       this,
     );
+
+    // The clients of the API write the records: of the settings, of routes, and of DNS-01 challenges.
+    const placement = placementOf(settings);
     const apiKeyHash = openDigest(credentials.dnsApiKey);
     const operator = installChart(
       `${name}-powerdns-operator`,
       charts.powerDnsOperator,
       powerDnsOperatorValues(apiKeyHash, placement),
-      { ...child, dependsOn: [...api] },
+      { parent: this, dependsOn: [...api] },
     );
-    const { powerDns: powerDnsVersion } = dns.versions;
+    const powerDnsVersion = dns.versions.powerDns;
     const zones = createZones(
       name,
       { plans, addressOf, powerDnsVersion, placement, settings, dependsOn: [operator, ...api] },
@@ -126,27 +107,15 @@ export class GaleraDns extends pulumi.ComponentResource {
       charts.externalDns,
       externalDnsValues(dns.externalDns, zoneNames, apiKeyHash, placement),
       // ExternalDNS cannot create zones, only records.
-      { ...child, dependsOn: [...api, ...zones] },
+      { parent: this, dependsOn: [...api, ...zones] },
     );
-    const challengeKey = new k8s.core.v1.Secret(
-      `${name}-challenge-key`,
-      {
-        metadata: { name: apiKeySecret.name, namespace: charts.pdnsWebhook.namespace },
-        stringData: { [apiKeySecret.key]: credentials.dnsApiKey },
-      },
-      { ...child, dependsOn: [...dependsOn] },
-    );
-    installChart(`${name}-webhook`, charts.pdnsWebhook, pdnsWebhookValues(placement), {
-      ...child,
-      dependsOn: [...dependsOn, challengeKey],
-    });
+    createChallengeSolver(name, args, this);
 
+    const signedZones = plans.filter(({ dnssec }) => dnssec).map((plan) => plan.name);
     this.nameServers = Object.fromEntries(
       dns.nameServers.map(({ host, node }) => [host, addressOf(node)]),
     );
-    this.dsCommands = Object.fromEntries(
-      plans.filter(({ dnssec }) => dnssec).map((plan) => [plan.name, dsCommand(plan.name)]),
-    );
+    this.dsCommands = Object.fromEntries(signedZones.map((zone) => [zone, dsCommand(zone)]));
     this.backups = backupSummary(dns);
     this.registerOutputs({
       nameServers: this.nameServers,
@@ -154,4 +123,71 @@ export class GaleraDns extends pulumi.ComponentResource {
       backups: this.backups,
     });
   }
+}
+
+function argsFromCluster({ cluster }: InCluster): GaleraDnsArgs {
+  const { settings, auth: credentials, nodes } = cluster;
+  requireSetting("dns.zones", settings.dns.zones[0], "GaleraDns");
+  return { settings, credentials, nodes, backupKeys: backupKeysOf(cluster, settings.dns.backup) };
+}
+
+/** @throws ResourceError of the component, if no node has the name */
+function nodeAddress(
+  nodes: GaleraDnsArgs["nodes"],
+  nodeName: string,
+  component: pulumi.Resource,
+): pulumi.Output<string> {
+  const node = nodes.find(({ name }) => name === nodeName);
+  if (node === undefined) {
+    throw new pulumi.ResourceError(
+      `dns.nameServers: expected the name of a node, got '${nodeName}'`,
+      component,
+    );
+  }
+  return pulumi.output(node.address);
+}
+
+/** Creates the namespace with its network policies. */
+function createNamespace(
+  name: string,
+  dependsOn: readonly pulumi.Resource[],
+  parent: pulumi.Resource,
+): k8s.core.v1.Namespace {
+  const namespace = new k8s.core.v1.Namespace(
+    name,
+    {
+      metadata: {
+        name: dnsNamespace,
+        // Until an update has replaced them, the name servers of 0.3.0 need host ports.
+        labels: { "pod-security.kubernetes.io/enforce": "privileged" },
+      },
+    },
+    { parent, dependsOn: [...dependsOn], protect: true },
+  );
+  for (const [policy, spec] of Object.entries(networkPolicies)) {
+    new k8s.networking.v1.NetworkPolicy(
+      `${name}-${policy}`,
+      { metadata: { name: policy, namespace: dnsNamespace }, spec },
+      { parent, dependsOn: [namespace] },
+    );
+  }
+  return namespace;
+}
+
+/** Creates the webhook by which cert-manager solves DNS-01 challenges, and its copy of the API key. */
+function createChallengeSolver(name: string, args: GaleraDnsArgs, parent: pulumi.Resource): void {
+  const dependsOn = dependenciesOf(args);
+  const apiKey = new k8s.core.v1.Secret(
+    `${name}-challenge-key`,
+    {
+      metadata: { name: apiKeySecret.name, namespace: charts.pdnsWebhook.namespace },
+      stringData: { [apiKeySecret.key]: args.credentials.dnsApiKey },
+    },
+    { parent, dependsOn: [...dependsOn] },
+  );
+  const values = pdnsWebhookValues(placementOf(args.settings));
+  installChart(`${name}-webhook`, charts.pdnsWebhook, values, {
+    parent,
+    dependsOn: [...dependsOn, apiKey],
+  });
 }

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { type Dependencies, dependenciesOf } from "./run/dependencies";
-import { coreLoginOf } from "../config/model/features/coreLogin";
+import { type CoreLogin, coreLoginOf } from "../config/model/features/coreLogin";
 import { ciliumPolicy } from "../config/base/kubernetes/ciliumPolicy";
 import type { Settings } from "../config/sections/settings";
 import { clientSecretIn } from "./features/clientSecret";
@@ -31,6 +31,7 @@ import { ownNameRules } from "../config/base/kubernetes/networkRules";
 import { hasGpu } from "../config/model/nodes/labels";
 import { proxmoxStorageClass } from "../config/model/storage/volumeClasses";
 
+/** The complete arguments. With `InferenceInCluster`, they come from the cluster. */
 export interface GpuInferenceArgs extends Dependencies {
   /** A validated stack file with a GPU node. */
   readonly settings: Pick<Settings, "inference" | "nodes" | "gateway" | "vault"> &
@@ -41,31 +42,24 @@ export interface GpuInferenceArgs extends Dependencies {
   readonly featureSecrets?: readonly SharedSecret[];
 }
 
-/** For objects that need the GPU: a failed GPU must not stop the deployment. */
-const skipAwait = { "pulumi.com/skipAwait": "true" };
-
-const digestOf = (value: unknown): string =>
-  createHash("sha256").update(JSON.stringify(value)).digest("hex").slice(0, 10);
-
+/** The arguments for a cluster with `inference.hostname`. */
 export interface InferenceInCluster extends InCluster {
   /** Stores the API keys of the clients. */
   readonly vault: Vault;
 }
 
-function argsOf({ cluster: { settings }, vault }: InferenceInCluster): GpuInferenceArgs {
-  const hostname = requireSetting(
-    "inference.hostname",
-    settings.inference.hostname,
-    "GpuInference",
-  );
-  return { settings, hostname, dependsOn: vault.ready };
-}
+/** For objects that need the GPU: a failed GPU must not stop the deployment. */
+const skipAwait = { "pulumi.com/skipAwait": "true" };
 
 /** Ollama on the GPU node at home, behind a proxy that authenticates clients. */
 export class GpuInference extends pulumi.ComponentResource {
   /** Base URL for clients of the OpenAI API. */
   public readonly url: string;
 
+  /**
+   * @param name the prefix of the names of its resources
+   * @param inputs a cluster and its Vault, or the complete arguments
+   */
   public constructor(
     name: string,
     inputs: WithInputs<GpuInferenceArgs> | InferenceInCluster,
@@ -75,128 +69,186 @@ export class GpuInference extends pulumi.ComponentResource {
       {
         type: "GpuInference",
         name,
-        expand: argsOf,
+        expand: argsFromCluster,
         section: ({ settings, hostname }) => ({ inference: { ...settings.inference, hostname } }),
       },
       inputs,
       options,
     );
-    const { settings, hostname, featureSecrets = [] } = args;
+    const { settings, hostname } = args;
+    const { inference } = settings;
     const dependsOn = dependenciesOf(args);
-    const { inference, gateway, vault, nodes } = settings;
     super("hybrid:inference:GpuInference", name, { hostname }, opts);
-    if (!nodes.some(hasGpu)) {
-      throw new pulumi.ResourceError(
-        "hybrid:nodes: expected a node with a GPU for hybrid:inference, got none. Fix: add `gpu` to a home node, or remove `hostname` from hybrid:inference",
-        this,
-      );
-    }
-    const child = { parent: this };
+    requireGpuNode(settings, this);
+    const after = (...resources: pulumi.Resource[]) => ({ parent: this, dependsOn: resources });
 
-    const gpu = createGpuStack(name, inference.gpuStack, {
-      parent: this,
-      dependsOn: [...dependsOn],
-    });
-
+    const gpuStack = createGpuStack(name, inference.gpuStack, after(...dependsOn));
     const namespace = new k8s.core.v1.Namespace(
       name,
       { metadata: { name: inferenceNamespace, labels: { ...readsSecretsLabel } } },
-      { ...child, dependsOn: [...dependsOn] },
+      after(...dependsOn),
     );
-    const inNamespace = { ...child, dependsOn: [namespace] };
-    const metadata = (objectName: string) => ({ name: objectName, namespace: inferenceNamespace });
-    for (const [policy, spec] of Object.entries(networkPolicies)) {
-      new k8s.networking.v1.NetworkPolicy(
-        `${name}-${policy}`,
-        { metadata: metadata(policy), spec },
-        inNamespace,
-      );
-    }
-    const { proxy } = inference;
+    const inNamespace = after(namespace);
     const login = coreLoginOf(settings, "inference");
-    if (proxy.kind === "oauth2-proxy") {
-      operatorObject(
-        `${name}-gateway-egress`,
-        ciliumPolicy({
-          ...metadata("gateway-egress"),
-          spec: login
-            ? loginEgress(login)
-            : { ...gatewayEgress, egress: ownNameRules(settings.gateway.proxy?.address) },
-        }),
-        inNamespace,
-      );
-    }
-    const clientSecret = login && clientSecretIn(featureSecrets, inferenceNamespace, login);
-    const secrets = clientSecret
-      ? [createLoginSecret(name, login, clientSecret, inNamespace)]
-      : createClientSecrets(name, proxy, vault.refresh, inNamespace);
-    const files = proxyFileTexts(proxy, login);
-    const configuration = new k8s.core.v1.ConfigMap(
+    createNetworkPolicies(name, settings, login, inNamespace);
+
+    // The proxy and the model server share one pod.
+    const proxySecrets = createProxySecrets(name, args, login, inNamespace);
+    const proxyFiles = proxyFileTexts(inference.proxy, login);
+    const proxyConfiguration = new k8s.core.v1.ConfigMap(
       `${name}-proxy`,
-      { metadata: metadata(proxyConfigMap), data: files },
+      { metadata: metadata(proxyConfigMap), data: proxyFiles },
       inNamespace,
     );
-    const models = new k8s.core.v1.PersistentVolumeClaim(
-      `${name}-models`,
-      {
-        metadata: {
-          ...metadata(modelsClaim),
-          // The volume is bound when the first pod uses it.
-          annotations: skipAwait,
-        },
-        spec: {
-          accessModes: ["ReadWriteOnce"],
-          storageClassName: proxmoxStorageClass,
-          resources: { requests: { storage: `${String(inference.volumeGiB)}Gi` } },
-        },
-      },
-      // Downloading the models again takes hours over a home uplink.
-      { ...inNamespace, protect: true },
-    );
+    const modelVolume = createModelVolume(name, inference, inNamespace);
     new k8s.apps.v1.Deployment(
       `${name}-server`,
       {
         metadata: { ...metadata(inferenceName), annotations: skipAwait },
-        spec: deploymentSpec(inference, hostname, digestOf(files), login),
+        spec: deploymentSpec(inference, hostname, digestOf(proxyFiles), login),
       },
-      { ...child, dependsOn: [...gpu, configuration, models, ...secrets] },
+      after(...gpuStack, proxyConfiguration, modelVolume, ...proxySecrets),
     );
-    for (const model of inference.models) {
-      const spec = pullSpec({ ...inference, models: [model] });
-      const annotations = { ...skipAwait, [modelAnnotation]: model.name };
-      new k8s.batch.v1.Job(
-        `${name}-pull-${digestOf(model.name)}`,
-        // The digest creates a new job when the image changes.
-        { metadata: { ...metadata(`inference-pull-${digestOf(spec)}`), annotations }, spec },
-        { ...child, dependsOn: [models] },
-      );
-    }
-    const service = new k8s.core.v1.Service(
-      `${name}-service`,
-      {
-        metadata: { ...metadata(inferenceName), annotations: skipAwait },
-        spec: {
-          selector: { ...inferenceLabels },
-          ports: [
-            { name: "http", port: 80, targetPort: proxyPort, protocol: "TCP" },
-            { name: "metrics", port: metricsPort, targetPort: metricsPort, protocol: "TCP" },
-          ],
-        },
-      },
-      inNamespace,
-    );
-    operatorObject(
-      `${name}-route`,
-      {
-        apiVersion: "gateway.networking.k8s.io/v1",
-        kind: "HTTPRoute",
-        ...metadata(inferenceName),
-        spec: routeSpec(hostname, gateway.hostnames, gateway),
-      },
-      { ...child, dependsOn: [service] },
-    );
+    createModelPulls(name, inference, after(modelVolume));
+
+    const service = createService(name, inNamespace);
+    createRoute(name, args, after(service));
 
     this.url = `https://${hostname}/v1`;
     this.registerOutputs({ url: this.url });
   }
+}
+
+function argsFromCluster({ cluster: { settings }, vault }: InferenceInCluster): GpuInferenceArgs {
+  const hostname = requireSetting(
+    "inference.hostname",
+    settings.inference.hostname,
+    "GpuInference",
+  );
+  return { settings, hostname, dependsOn: vault.ready };
+}
+
+/** @throws ResourceError of the component */
+function requireGpuNode({ nodes }: GpuInferenceArgs["settings"], component: pulumi.Resource): void {
+  if (nodes.some(hasGpu)) return;
+  throw new pulumi.ResourceError(
+    "hybrid:nodes: expected a node with a GPU for hybrid:inference, got none. Fix: add `gpu` to a home node, or remove `hostname` from hybrid:inference",
+    component,
+  );
+}
+
+function createNetworkPolicies(
+  name: string,
+  { inference, gateway }: GpuInferenceArgs["settings"],
+  login: CoreLogin | undefined,
+  opts: pulumi.CustomResourceOptions,
+): void {
+  for (const [policy, spec] of Object.entries(networkPolicies)) {
+    new k8s.networking.v1.NetworkPolicy(
+      `${name}-${policy}`,
+      { metadata: metadata(policy), spec },
+      opts,
+    );
+  }
+  if (inference.proxy.kind !== "oauth2-proxy") return;
+  // oauth2-proxy calls its OIDC provider, which can run in this cluster.
+  const spec = login
+    ? loginEgress(login)
+    : { ...gatewayEgress, egress: ownNameRules(gateway.proxy?.address) };
+  const policy = ciliumPolicy({ ...metadata("gateway-egress"), spec });
+  operatorObject(`${name}-gateway-egress`, policy, opts);
+}
+
+/** Creates the secrets by which the proxy authenticates clients: from `hybrid:login`, or else from Vault. */
+function createProxySecrets(
+  name: string,
+  { settings, featureSecrets = [] }: GpuInferenceArgs,
+  login: CoreLogin | undefined,
+  opts: pulumi.CustomResourceOptions,
+): readonly pulumi.Resource[] {
+  const clientSecret = login && clientSecretIn(featureSecrets, inferenceNamespace, login);
+  if (clientSecret) return [createLoginSecret(name, login, clientSecret, opts)];
+  return createClientSecrets(name, settings.inference.proxy, settings.vault.refresh, opts);
+}
+
+function createModelVolume(
+  name: string,
+  { volumeGiB }: Settings["inference"],
+  opts: pulumi.CustomResourceOptions,
+): k8s.core.v1.PersistentVolumeClaim {
+  return new k8s.core.v1.PersistentVolumeClaim(
+    `${name}-models`,
+    {
+      // The volume is bound when the first pod uses it.
+      metadata: { ...metadata(modelsClaim), annotations: skipAwait },
+      spec: {
+        accessModes: ["ReadWriteOnce"],
+        storageClassName: proxmoxStorageClass,
+        resources: { requests: { storage: `${volumeGiB}Gi` } },
+      },
+    },
+    // Downloading the models again takes hours over a home uplink.
+    { ...opts, protect: true },
+  );
+}
+
+/** Creates one Job for each model, which downloads it to the volume. */
+function createModelPulls(
+  name: string,
+  inference: Settings["inference"],
+  opts: pulumi.CustomResourceOptions,
+): void {
+  for (const model of inference.models) {
+    const spec = pullSpec({ ...inference, models: [model] });
+    // The digest creates a new job when the image changes.
+    const jobName = `inference-pull-${digestOf(spec)}`;
+    const annotations = { ...skipAwait, [modelAnnotation]: model.name };
+    new k8s.batch.v1.Job(
+      `${name}-pull-${digestOf(model.name)}`,
+      { metadata: { ...metadata(jobName), annotations }, spec },
+      opts,
+    );
+  }
+}
+
+function createService(name: string, opts: pulumi.CustomResourceOptions): k8s.core.v1.Service {
+  return new k8s.core.v1.Service(
+    `${name}-service`,
+    {
+      metadata: { ...metadata(inferenceName), annotations: skipAwait },
+      spec: {
+        selector: { ...inferenceLabels },
+        ports: [
+          { name: "http", port: 80, targetPort: proxyPort, protocol: "TCP" },
+          { name: "metrics", port: metricsPort, targetPort: metricsPort, protocol: "TCP" },
+        ],
+      },
+    },
+    opts,
+  );
+}
+
+function createRoute(
+  name: string,
+  { hostname, settings: { gateway } }: GpuInferenceArgs,
+  opts: pulumi.CustomResourceOptions,
+): void {
+  operatorObject(
+    `${name}-route`,
+    {
+      apiVersion: "gateway.networking.k8s.io/v1",
+      kind: "HTTPRoute",
+      ...metadata(inferenceName),
+      spec: routeSpec(hostname, gateway.hostnames, gateway),
+    },
+    opts,
+  );
+}
+
+function metadata(name: string): { readonly name: string; readonly namespace: string } {
+  return { name, namespace: inferenceNamespace };
+}
+
+function digestOf(value: unknown): string {
+  return createHash("sha256").update(JSON.stringify(value)).digest("hex").slice(0, 10);
 }

@@ -1,5 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { resourceType } from "../config/base/pulumi/resourceTypes";
 import { unjoinedNodes } from "../config/base/pulumi/restoreRun";
 import { eachPort } from "../config/model/apps/ports";
 import { hasVendor } from "../config/model/nodes/topology";
@@ -33,6 +34,7 @@ import { gvisorRuntime } from "./platform/gvisorRuntime";
 import { sharedGateway } from "./platform/sharedGateway";
 import { publishedPorts } from "./gateway/publishedPorts";
 import { reportPendingSchematics } from "./talos/pendingSchematics";
+import type { TalosNode } from "./talosNode";
 
 // A component inherits only the transformations that exist at its creation. One of the owner's components may
 // contain the cluster.
@@ -51,20 +53,9 @@ export interface NodeSummary {
 /** @deprecated Use `NodeSummary`. */
 export type NodeRow = NodeSummary;
 
-/** The sections from which the policy pack takes the settings of its rules, if no stack file has them. */
-function shapeOf(settings: Settings): object {
-  const { nodes, network, gateway, vault, certificates } = settings;
-  return {
-    nodes,
-    network: { ...network, publishedPorts: publishedPorts(settings).flatMap(eachPort) },
-    gateway,
-    vault: { refresh: vault.refresh },
-    certificates: { acme: { directory: certificates.acme?.directory } },
-  };
-}
-
 /** The cluster: machines, Talos, and the network, storage and certificates in Kubernetes. */
 export class HybridCluster extends pulumi.ComponentResource {
+  /** In the order of the settings. */
   public readonly nodes: readonly NodeSummary[];
   /** URLs of the Kubernetes API, one for each control plane of the core site. */
   public readonly endpoints: pulumi.Output<readonly string[]>;
@@ -72,9 +63,11 @@ export class HybridCluster extends pulumi.ComponentResource {
   public readonly kubeconfig: pulumi.Output<string>;
   /** Endpoints are the addresses of all control planes: a secret. */
   public readonly talosconfig: pulumi.Output<string>;
+  /** The packet sizes, from the underlay to a pod. */
   public readonly mtu: MtuChain;
   /** Provider for the Kubernetes API of this cluster. */
   public readonly kubernetes: k8s.Provider;
+  /** Cilium and the Gateway API. */
   public readonly network: ClusterNetwork;
   /** Network, storage and cert-manager, which workloads depend on. */
   public readonly platform: readonly pulumi.Resource[];
@@ -83,112 +76,56 @@ export class HybridCluster extends pulumi.ComponentResource {
   readonly #secrets: ClusterSecrets;
   readonly #members: MembersWithWorkers;
 
+  /**
+   * @param name the prefix of the names of its resources, except those of the nodes
+   * @param inputs the settings, and the secrets that the stack's configuration lacks
+   */
   public constructor(
     name: string,
     inputs: HybridClusterInputs,
     options?: pulumi.ComponentResourceOptions,
   ) {
-    orRefuse(requireCheckpoints);
-    // An inline program of the Automation API imports this file before its stack exists.
-    transformKubernetesResources();
-    guardDeletions();
-    warnOfOldEngine();
+    prepareRun();
     const { args, opts } = orRefuse(() => completeCluster(name, inputs, options));
-    const { settings, auth, hcloudCsiToken, gatewayApiChart } = args;
-    const { hasGateway = true, now = new Date(), upgrade } = args;
-    const { cluster } = settings;
-    // The policy pack compares the firewall with these.
-    const { adminCidrs } = settings.network;
-    const isInStackFile =
-      isValidated(inputs.settings) && new pulumi.Config(namespace).get("nodes") !== undefined;
-    const shape = isInStackFile ? {} : { shape: shapeOf(settings) };
-    super("hybrid:cluster:HybridCluster", name, { cluster, adminCidrs, ...shape }, opts);
+    const { settings, auth, upgrade, hasGateway = true, now = new Date() } = args;
+    super(resourceType.hybridCluster, name, policyInputs(settings, inputs.settings), opts);
     this.#args = args;
     this.#secrets = inputs.secrets ?? {};
 
+    // The machines, and Talos on them.
     this.mtu = clusterMtu(settings.sites);
     const members = clusterMembers(name, { settings, auth, upgrade, mtu: this.mtu }, this);
     this.#members = members;
-    this.nodes = members.nodes.map(({ hostname, site, role, address }) => ({
-      name: hostname,
-      site,
-      role,
-      address,
-    }));
-    const access = clusterAccess({ settings, auth, members, now });
-    if (upgrade === undefined) reportPendingSchematics(settings, access.providerKubeconfig);
+    this.nodes = members.nodes.map(summaryOf);
 
-    const placement = placementOf(settings);
-    const configured = members.nodes
-      .filter(({ hostname }) => !unjoinedNodes().includes(hostname))
-      .map(({ configuration }) => configuration);
-    const kubernetes = new ClusterProvider(
-      name,
-      {
-        kubeconfig: access.providerKubeconfig,
-        // Without it, a changed kubeconfig replaces the provider and all its resources.
-        clusterIdentifier: cluster.name,
-        enableServerSideApply: true,
-        // An interrupted run may have created objects that the state lacks. The program names all its
-        // objects, so it can adopt them. `guardDeletions` refuses the renames that this would let through.
-        upsertExistingObjects: true,
-        // Takes fields from the managers of earlier releases and of changes by hand.
-        enablePatchForce: true,
-      },
-      { parent: this, dependsOn: [members.bootstrap] },
-    );
-    this.kubernetes = kubernetes;
-    const inCluster = { parent: this, provider: kubernetes };
-    this.network = new ClusterNetwork(
-      `${name}-network`,
-      {
-        mtu: this.mtu,
-        gatewayApiChart,
-        placement,
-        gateway: settings.gateway,
-        hasOwnMachines: hasVendor(settings, "nobody"),
-        overrides: settings.helmValues["cilium"],
-        featureValues: featureCiliumValues(settings),
-        // Cilium runs on all nodes, so its update must not coincide with a restart of a node.
-        dependsOn: configured,
-      },
-      inCluster,
-    );
+    // The access to both APIs.
+    const access = clusterAccess({ settings, auth, members, now });
+    this.endpoints = access.endpoints;
+    this.kubeconfig = access.kubeconfig;
+    this.talosconfig = access.talosconfig;
+    if (upgrade === undefined) reportPendingSchematics(settings, access.providerKubeconfig);
+    this.kubernetes = createProvider(name, settings, access.providerKubeconfig, {
+      parent: this,
+      dependsOn: [members.bootstrap],
+    });
+
+    // The platform in Kubernetes.
+    const inCluster = { parent: this, provider: this.kubernetes };
+    const configurations = joinedConfigurations(members.nodes);
+    this.network = createNetwork(name, args, this.mtu, configurations, inCluster);
     if (hasGateway) {
       sharedGateway(`${name}-network`, { settings, network: this.network, nodes: this.nodes });
     }
     const { podNetwork } = this.network;
     const storage = new ClusterStorage(
       `${name}-storage`,
-      { settings, hcloudToken: hcloudCsiToken, dependsOn: podNetwork },
+      { settings, hcloudToken: args.hcloudCsiToken, dependsOn: podNetwork },
       inCluster,
     );
-    const certificates = new CertManager(
-      `${name}-certificates`,
-      {
-        email: settings.certificates.email,
-        acme: settings.certificates.acme,
-        dnsProvider: settings.dns.provider,
-        dnsZones: planZones(settings.dns).map((zone) => zone.name),
-        placement,
-        dependsOn: podNetwork,
-      },
-      inCluster,
-    );
-    const gvisor = gvisorRuntime(settings);
-    const runtimes = gvisor
-      ? [
-          new k8s.node.v1.RuntimeClass(`${name}-gvisor`, gvisor, {
-            ...inCluster,
-            dependsOn: configured,
-          }),
-        ]
-      : [];
-    this.platform = [...podNetwork, storage, certificates, ...runtimes];
+    const certManager = createCertManager(name, settings, podNetwork, inCluster);
+    const runtimes = createRuntimes(name, settings, { ...inCluster, dependsOn: configurations });
+    this.platform = [...podNetwork, storage, certManager, ...runtimes];
 
-    this.endpoints = access.endpoints;
-    this.kubeconfig = access.kubeconfig;
-    this.talosconfig = access.talosconfig;
     this.registerOutputs({ mtu: this.mtu });
   }
 
@@ -208,7 +145,7 @@ export class HybridCluster extends pulumi.ComponentResource {
 
   /** The image for `talosctl upgrade`, by the name of its node. */
   public get installers(): Readonly<Record<string, string>> {
-    return Object.fromEntries(this.#members.nodes.map((one) => [one.hostname, one.installer]));
+    return Object.fromEntries(this.#members.nodes.map((node) => [node.hostname, node.installer]));
   }
 
   /** Secrets of the arguments, or else of the stack's configuration. @throws ConfigError if one is missing */
@@ -222,4 +159,123 @@ export class HybridCluster extends pulumi.ComponentResource {
   public get workerArgs(): MembersWithWorkers["workerArgs"] {
     return this.#members.workerArgs;
   }
+}
+
+/** Checks the engine, and starts what all clusters of a run share. */
+function prepareRun(): void {
+  orRefuse(requireCheckpoints);
+  // An inline program of the Automation API imports this file before its stack exists.
+  transformKubernetesResources();
+  guardDeletions();
+  warnOfOldEngine();
+}
+
+/** The inputs of the component. The policy pack reads them, and compares the firewall with `adminCidrs`. */
+function policyInputs(settings: Settings, written: HybridClusterInputs["settings"]): pulumi.Inputs {
+  const inputs = { cluster: settings.cluster, adminCidrs: settings.network.adminCidrs };
+  const isInStackFile =
+    isValidated(written) && new pulumi.Config(namespace).get("nodes") !== undefined;
+  return isInStackFile ? inputs : { ...inputs, shape: shapeOf(settings) };
+}
+
+/** The sections from which the policy pack takes the settings of its rules, if no stack file has them. */
+function shapeOf(settings: Settings): object {
+  const { nodes, network, gateway, vault, certificates } = settings;
+  return {
+    nodes,
+    network: { ...network, publishedPorts: publishedPorts(settings).flatMap(eachPort) },
+    gateway,
+    vault: { refresh: vault.refresh },
+    certificates: { acme: { directory: certificates.acme?.directory } },
+  };
+}
+
+function summaryOf({ hostname, site, role, address }: TalosNode): NodeSummary {
+  return { name: hostname, site, role, address };
+}
+
+/** The machine configurations of the nodes. A restore does not wait for a node that has not joined. */
+function joinedConfigurations(nodes: readonly TalosNode[]): pulumi.Resource[] {
+  return nodes
+    .filter(({ hostname }) => !unjoinedNodes().includes(hostname))
+    .map(({ configuration }) => configuration);
+}
+
+function createProvider(
+  name: string,
+  { cluster }: Settings,
+  kubeconfig: pulumi.Output<string>,
+  opts: pulumi.ResourceOptions,
+): ClusterProvider {
+  return new ClusterProvider(
+    name,
+    {
+      kubeconfig,
+      // Without it, a changed kubeconfig replaces the provider and all its resources.
+      clusterIdentifier: cluster.name,
+      enableServerSideApply: true,
+      // An interrupted run may have created objects that the state lacks. The program names all its
+      // objects, so it can adopt them. `guardDeletions` refuses the renames that this would let through.
+      upsertExistingObjects: true,
+      // Takes fields from the managers of earlier releases and of changes by hand.
+      enablePatchForce: true,
+    },
+    opts,
+  );
+}
+
+/** @param configurations those of the nodes */
+function createNetwork(
+  name: string,
+  { settings, gatewayApiChart }: HybridClusterArgs,
+  mtu: MtuChain,
+  configurations: readonly pulumi.Resource[],
+  opts: pulumi.ComponentResourceOptions,
+): ClusterNetwork {
+  return new ClusterNetwork(
+    `${name}-network`,
+    {
+      mtu,
+      gatewayApiChart,
+      placement: placementOf(settings),
+      gateway: settings.gateway,
+      hasOwnMachines: hasVendor(settings, "nobody"),
+      overrides: settings.helmValues["cilium"],
+      featureValues: featureCiliumValues(settings),
+      // Cilium runs on all nodes, so its update must not coincide with a restart of a node.
+      dependsOn: configurations,
+    },
+    opts,
+  );
+}
+
+function createCertManager(
+  name: string,
+  settings: Settings,
+  podNetwork: readonly pulumi.Resource[],
+  opts: pulumi.ComponentResourceOptions,
+): CertManager {
+  const { certificates, dns } = settings;
+  return new CertManager(
+    `${name}-certificates`,
+    {
+      email: certificates.email,
+      acme: certificates.acme,
+      dnsProvider: dns.provider,
+      dnsZones: planZones(dns).map((zone) => zone.name),
+      placement: placementOf(settings),
+      dependsOn: podNetwork,
+    },
+    opts,
+  );
+}
+
+/** Creates the RuntimeClass of gVisor, if a node has that extension. */
+function createRuntimes(
+  name: string,
+  settings: Settings,
+  opts: pulumi.CustomResourceOptions,
+): readonly pulumi.Resource[] {
+  const gvisor = gvisorRuntime(settings);
+  return gvisor ? [new k8s.node.v1.RuntimeClass(`${name}-gvisor`, gvisor, opts)] : [];
 }

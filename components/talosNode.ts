@@ -1,6 +1,7 @@
 // @lazyImports
 import * as pulumi from "@pulumi/pulumi";
 import * as talos from "@pulumiverse/talos";
+import { resourceType } from "../config/base/pulumi/resourceTypes";
 import { isOwnMachine, type MachineNode } from "../config/model/nodes/topology";
 import { guarded, orRefuse } from "../config/problems/refusal";
 import type {
@@ -21,9 +22,11 @@ import { endpointDocument } from "./talos/cluster";
 import { serializeDocument } from "./talos/document";
 import { configuredInstaller } from "./talos/installer";
 
+/** What a node needs at each vendor. */
 interface CommonNodeArgs {
   /** The machine configuration that the provider generates from the machine secrets: a secret. */
   readonly machineConfiguration: pulumi.Output<string>;
+  /** The credentials for the node's Talos API. */
   readonly clientConfiguration: pulumi.Output<talos.types.output.machine.ClientConfiguration>;
   /** Serialized patches of that configuration. Each is an element of its own, so a preview shows its changes. */
   readonly documents: readonly string[];
@@ -52,28 +55,36 @@ interface CommonNodeArgs {
   };
 }
 
+/** A server at Hetzner. */
 interface VpsNodeArgs extends CommonNodeArgs {
   readonly node: VpsNodeSettings;
   readonly site: "vps";
   readonly machine: HetznerMachineArgs;
 }
 
+/** A VM in Proxmox. */
 interface HomeNodeArgs extends CommonNodeArgs {
   readonly node: HomeNodeSettings;
   readonly site: "home";
   readonly machine: ProxmoxMachineArgs;
 }
 
+/** An existing machine at home, which no vendor creates. */
 export interface OwnMachineArgs extends CommonNodeArgs {
   readonly node: MachineNode;
   readonly site: "home";
   readonly machine?: undefined;
 }
 
+/** The complete arguments of a server or VM. HybridCluster computes them for each entry of `nodes`. */
 export type TalosNodeArgs = VpsNodeArgs | HomeNodeArgs;
 
-export type WorkerArgs = Worker<TalosNodeArgs | OwnMachineArgs>;
+type NodeArgs = TalosNodeArgs | OwnMachineArgs;
 
+/** The arguments of a worker that your code adds to a HybridCluster. */
+export type WorkerArgs = Worker<NodeArgs>;
+
+/** The arguments, whose configurations can also be plain values or promises. */
 type WithConfigurationInput<Args> = Args extends unknown
   ? Omit<Args, "machineConfiguration" | "clientConfiguration"> & {
       readonly machineConfiguration: pulumi.Input<string>;
@@ -81,18 +92,80 @@ type WithConfigurationInput<Args> = Args extends unknown
     }
   : never;
 
-/**
- * Whether a node may reboot to apply a change of its configuration. A GPU may not work after a
- * reset, so a node with a GPU needs `gpu.allowReboot`.
- */
-const mayReboot = (node: NodeSettings): boolean =>
-  node.site === "vps" || node.gpu === undefined || node.gpu.allowReboot;
+/** One machine that boots Talos and joins the cluster. */
+export class TalosNode extends pulumi.ComponentResource {
+  /** The name of the node in Talos and in Kubernetes. */
+  public readonly hostname: string;
+  public readonly site: Site;
+  public readonly role: Role;
+  /** IPv4 address: public on a VPS, in the LAN at home. */
+  public readonly address: pulumi.Output<string>;
+  /** The server, the VM, or the resource that stands for an existing machine. */
+  public readonly machine: pulumi.CustomResource;
+  /** The applied machine configuration. */
+  public readonly configuration: talos.machine.ConfigurationApply;
+  readonly #documents: readonly string[];
 
-function createMachine(
-  args: TalosNodeArgs | OwnMachineArgs,
-  parent: pulumi.Resource,
-  opts: MachineOptions,
-): Machine {
+  /**
+   * @param name the name of the component and of its machine configuration
+   * @param inputs a cluster and a worker, or the complete arguments
+   */
+  public constructor(
+    name: string,
+    inputs: WithConfigurationInput<NodeArgs> | WorkerArgs,
+    options?: pulumi.ComponentResourceOptions,
+  ) {
+    // The hooks of a worker read its address when they run.
+    const args = completeArgs(inputs, () => this.address);
+    const opts = "cluster" in inputs ? workerOptions(inputs.cluster, options) : options;
+    const { site, role, name: hostname } = args.node;
+    super(resourceType.talosNode, name, { site, role, hostname }, guarded(opts));
+
+    const machine = createMachine(args, this);
+    this.configuration = applyConfiguration(name, args, machine, this);
+
+    this.#documents = args.documents;
+    this.hostname = hostname;
+    this.site = site;
+    this.role = role;
+    this.address = machine.address;
+    this.machine = machine.resource;
+    this.registerOutputs({
+      site,
+      role,
+      hostname,
+      address: machine.address,
+      isInStackFile: args.isInStackFile,
+    });
+  }
+
+  /** The image for `talosctl upgrade`. */
+  public get installer(): string {
+    return configuredInstaller(this.#documents);
+  }
+}
+
+/** Checks a worker and takes its arguments from its cluster, or turns the given configurations into Outputs. */
+function completeArgs(
+  inputs: WithConfigurationInput<NodeArgs> | WorkerArgs,
+  address: () => pulumi.Output<string>,
+): NodeArgs {
+  if ("cluster" in inputs) return orRefuse(() => checkedWorkerArgs(inputs, address));
+  return {
+    ...inputs,
+    machineConfiguration: pulumi.secret(inputs.machineConfiguration),
+    clientConfiguration: pulumi.output(inputs.clientConfiguration),
+  };
+}
+
+/** Creates the server or VM, which boots into maintenance mode. */
+function createMachine(args: NodeArgs, parent: pulumi.Resource): Machine {
+  // oxlint-disable-next-line typescript/no-deprecated
+  const { machineDependsOn = [], machineAfter = [], hooks } = args;
+  const opts: MachineOptions = {
+    dependsOn: [...machineDependsOn, ...machineAfter],
+    ...(hooks && { hooks: hooks.machine }),
+  };
   if (args.machine === undefined) return ownMachine(args.node, parent, opts);
   switch (args.site) {
     case "vps":
@@ -102,107 +175,80 @@ function createMachine(
   }
 }
 
-/** One machine that boots Talos and joins the cluster. */
-export class TalosNode extends pulumi.ComponentResource {
-  public readonly hostname: string;
-  public readonly site: Site;
-  public readonly role: Role;
-  public readonly address: pulumi.Output<string>;
-  public readonly machine: pulumi.CustomResource;
-  /** The applied machine configuration. */
-  public readonly configuration: talos.machine.ConfigurationApply;
-  readonly #documents: readonly string[];
+/** Sends the machine configuration to the node, which then joins the cluster. */
+function applyConfiguration(
+  name: string,
+  args: NodeArgs,
+  machine: Machine,
+  parent: pulumi.Resource,
+): talos.machine.ConfigurationApply {
+  // oxlint-disable-next-line typescript/no-deprecated
+  const { configurationDependsOn = [], configureAfter = [] } = args;
+  return new talos.machine.ConfigurationApply(
+    name,
+    {
+      node: machine.address,
+      endpoint: machine.address,
+      clientConfiguration: args.clientConfiguration,
+      machineConfigurationInput: args.machineConfiguration,
+      configPatches: configPatches(args, machine.address),
+      applyMode: mayReboot(args.node) ? "auto" : "no_reboot",
+    },
+    {
+      parent,
+      dependsOn: [machine.resource, ...configurationDependsOn, ...configureAfter],
+      // A new machine starts in maintenance mode and needs its configuration, also at the old address.
+      // The trigger covers machines that were lost outside Pulumi.
+      replaceWith: [machine.resource],
+      replacementTrigger: machine.identity,
+      hooks: configurationHooks(name, args, machine.address),
+    },
+  );
+}
 
-  public constructor(
-    name: string,
-    inputs: WithConfigurationInput<TalosNodeArgs | OwnMachineArgs> | WorkerArgs,
-    options?: pulumi.ComponentResourceOptions,
-  ) {
-    const ownAddress = (): pulumi.Output<string> => machine.address;
-    const [args, opts] =
-      "cluster" in inputs
-        ? [
-            orRefuse(() => checkedWorkerArgs(inputs, ownAddress)),
-            workerOptions(inputs.cluster, options),
-          ]
-        : [
-            {
-              ...inputs,
-              machineConfiguration: pulumi.secret(inputs.machineConfiguration),
-              clientConfiguration: pulumi.output(inputs.clientConfiguration),
-            },
-            options,
-          ];
-    const { node, clientConfiguration, machineConfiguration, documents, addressDocument } = args;
-    const { machineDependsOn = [], configurationDependsOn = [] } = args;
-    // oxlint-disable-next-line typescript/no-deprecated
-    const { machineAfter = [], configureAfter = [] } = args;
-    const { site, role } = node;
-    super("hybrid:cluster:TalosNode", name, { site, role, hostname: node.name }, guarded(opts));
+/** The patches with an address are separate, so that a preview shows the others while the address is unknown. */
+function configPatches(args: NodeArgs, address: pulumi.Output<string>): pulumi.Input<string>[] {
+  const { documents, lateDocuments, addressDocument } = args;
+  const apiServerAddress = args.firstApiServerAddress ?? address;
+  return [
+    ...documents.map((document) => lateDocuments?.get(document) ?? document),
+    address.apply(addressDocument),
+    apiServerAddress.apply((apiServer) => serializeDocument(endpointDocument(apiServer))),
+  ];
+}
 
-    const machine: Machine = createMachine(args, this, {
-      dependsOn: [...machineDependsOn, ...machineAfter],
-      ...(args.hooks && { hooks: args.hooks.machine }),
-    });
-    const own = isOwnMachine(node) ? ownMachineHooks(name, node, clientConfiguration) : undefined;
-    const gate = args.hooks?.configuration;
-    const target = { node, address: machine.address, clientConfiguration };
-    this.configuration = new talos.machine.ConfigurationApply(
-      name,
-      {
-        node: machine.address,
-        endpoint: machine.address,
-        clientConfiguration,
-        machineConfigurationInput: machineConfiguration,
-        configPatches: [
-          ...documents.map((text) => args.lateDocuments?.get(text) ?? text),
-          machine.address.apply(addressDocument),
-          (args.firstApiServerAddress ?? machine.address).apply((address) =>
-            serializeDocument(endpointDocument(address)),
-          ),
-        ],
-        applyMode: mayReboot(node) ? "auto" : "no_reboot",
-      },
-      {
-        parent: this,
-        dependsOn: [machine.resource, ...configurationDependsOn, ...configureAfter],
-        // A new machine starts in maintenance mode and needs its configuration, also at the old address.
-        // The trigger covers machines that were lost outside Pulumi.
-        replaceWith: [machine.resource],
-        replacementTrigger: machine.identity,
-        hooks: talosWaitHooks(name, "configuration", target, {
-          ...gate,
-          ...(own && {
-            beforeCreate: [own.before, ...(gate?.beforeCreate ?? [])],
-            afterCreate: [own.after, ...(gate?.afterCreate ?? [])],
-          }),
-          // Before the gate waits for the control planes.
-          beforeUpdate: [
-            keepFixedSettings(name, node.name, args.isUpgrade),
-            ...(own ? [own.before] : []),
-            ...(gate?.beforeUpdate ?? []),
-          ],
-          onError: [
-            ...(gate?.onError ?? []),
-            ...(mayReboot(node) ? [] : [rejectedRebootHook(name, machine.address)]),
-          ],
-        }),
-      },
-    );
+/** The node's own checks come first, so that a refused change does not wait for the gate. */
+function configurationHooks(
+  name: string,
+  { node, clientConfiguration, hooks, isUpgrade }: NodeArgs,
+  address: pulumi.Output<string>,
+): pulumi.ResourceHookBinding {
+  const gate = hooks?.configuration ?? {};
+  const installation = isOwnMachine(node)
+    ? ownMachineHooks(name, node, clientConfiguration)
+    : undefined;
+  const beforeInstallation = installation ? [installation.before] : [];
+  const afterInstallation = installation ? [installation.after] : [];
+  const fixedSettings = keepFixedSettings(name, node.name, isUpgrade);
+  const rejectedReboot = mayReboot(node) ? [] : [rejectedRebootHook(name, address)];
+  return talosWaitHooks(
+    name,
+    "configuration",
+    { node, address, clientConfiguration },
+    {
+      ...gate,
+      beforeCreate: [...beforeInstallation, ...(gate.beforeCreate ?? [])],
+      afterCreate: [...afterInstallation, ...(gate.afterCreate ?? [])],
+      beforeUpdate: [fixedSettings, ...beforeInstallation, ...(gate.beforeUpdate ?? [])],
+      onError: [...(gate.onError ?? []), ...rejectedReboot],
+    },
+  );
+}
 
-    this.#documents = documents;
-    this.hostname = node.name;
-    this.site = site;
-    this.role = role;
-    this.address = machine.address;
-    this.machine = machine.resource;
-    const { address } = machine;
-    const { isInStackFile } = args;
-    this.registerOutputs({ site, role, hostname: node.name, address, isInStackFile });
-  }
-
-  /** The image for `talosctl upgrade`. */
-  public get installer(): string {
-    return configuredInstaller(this.#documents);
-  }
+/**
+ * Whether a node may reboot to apply a change of its configuration. A GPU may not work after a
+ * reset, so a node with a GPU needs `gpu.allowReboot`.
+ */
+function mayReboot(node: NodeSettings): boolean {
+  return node.site === "vps" || node.gpu === undefined || node.gpu.allowReboot;
 }

@@ -30,7 +30,6 @@ interface DriverChange {
 }
 
 const chart = charts.secretsStoreCsi;
-const vaultType = "hybrid:secrets:Vault";
 const page = "docs/secrets.md#remove-the-driver";
 const namedPodCount = 5;
 
@@ -48,7 +47,7 @@ const withoutVault = (): DriverChange => ({
 });
 
 const isDriver = (urn: string, state: JsonObject): boolean =>
-  typesOfUrn(urn).endsWith(`${vaultType}$${resourceType.release}`) &&
+  typesOfUrn(urn).endsWith(`${resourceType.vault}$${resourceType.release}`) &&
   textAt(state[urn], "outputs", "name") === chart.release;
 
 const placementIn = (values: Json): JsonObject =>
@@ -138,7 +137,7 @@ export async function driverRemovalErrors(
   missing: readonly Deployed[],
 ): Promise<readonly string[]> {
   const state = await deployedResources();
-  const hasNoVault = missing.some(({ urn }) => typeOfUrn(urn) === vaultType);
+  const hasNoVault = missing.some(({ urn }) => typeOfUrn(urn) === resourceType.vault);
   const problems: Problem[] = [];
   for (const driver of missing.filter(({ urn }) => isDriver(urn, state))) {
     const isClusterRemoved = missing.some(({ urn }) => urn === providerOf(driver, state));

@@ -4,6 +4,7 @@ export const resourceType = {
   hybridCluster: "hybrid:cluster:HybridCluster",
   app: "hybrid:app:App",
   persistentAuth: "hybrid:secrets:PersistentAuth",
+  vault: "hybrid:secrets:Vault",
   talosNode: "hybrid:cluster:TalosNode",
   configurationApply: "talos:machine/configurationApply:ConfigurationApply",
   kubeconfig: "talos:cluster/kubeconfig:Kubeconfig",
