@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import type { ResolvedApp } from "../config/model/apps/app";
+import { resourceType } from "../config/base/pulumi/resourceTypes";
+import type { App as AppModel, ResolvedApp } from "../config/model/apps/app";
 import { isExternal } from "../config/model/apps/external";
 import { resolvedAppsOf } from "../config/model/apps/resolved";
 import type { WrittenApp } from "../config/sections/app";
@@ -80,98 +81,41 @@ export class App extends pulumi.ComponentResource {
 
   public constructor(name: string, args: AppArgs, opts?: pulumi.ComponentResourceOptions) {
     const { settings } = args;
-    const { sharedStorage, shares } = settings;
-    const ofStackFile = resolvedAppsOf(settings);
-    const listed = ofStackFile.find((one) => isDeepStrictEqual(one.entry, args.app));
+    const listed = resolvedAppsOf(settings).find(({ entry }) => isDeepStrictEqual(entry, args.app));
     const resolved = listed ?? orRefuse(() => declareInCode(args.app, settings));
-    const { entry, app: complete } = resolved;
-    const app = {
-      ...complete,
-      ...homePartOf(complete, settings),
-      callsKourier: settings.apps.some(
-        (other) => scalesToZero(other) && complete.calls.includes(other.name),
-      ),
-      sharedStorage,
-      shares,
-      placement: placementOf(settings),
-      proxyAddress: settings.gateway.proxy?.address,
-    };
-    const { hostnames, schedule, access } = app;
-    // The policy pack reads them.
-    const inputs = {
-      app: app.name,
-      site: app.site,
-      ...(isHomeOnly(app) && { access, hostnames }),
-      ...declaredPrivileges(app),
-      ...(isExternal(app) && { literals: literalVariables(app) }),
-      // For `withDeployedDatabases`.
-      ...(entryOf(entry)?.wasReleasedWithoutDatabase &&
-        isOn(valueAt(entry, "database")) && { database: true }),
-    };
+    const app = withClusterFacts(resolved.app, settings);
+    const inputs = policyInputs(app, resolved.entry);
     const dependsOn = args.dependenciesOf?.(resolved);
     super(
-      "hybrid:app:App",
+      resourceType.app,
       name,
       inputs,
       dependsOn ? pulumi.mergeOptions(opts, { dependsOn }) : opts,
     );
     const child = { parent: this };
-    const hasVolumes = Object.keys(app.volumes).length > 0;
 
-    const accepted = allDeclared(settings).then((declarations) => declarations.accepted);
-    const namespace = new k8s.core.v1.Namespace(
-      name,
-      {
-        metadata: {
-          name: app.name,
-          labels: {
-            ...readsSecretsLabel,
-            "pod-security.kubernetes.io/enforce": namespaceSecurity(app),
-            ...(isHomeOnly(app) && { [homeAccessLabel.key]: homeAccessLabel.value }),
-          },
-        },
-      },
-      // Kubernetes would delete every claim with the namespace, also one that only an earlier entry had.
-      {
-        ...child,
-        retainOnDelete: true,
-        dependsOn: accepted.then<pulumi.Resource[]>(() => []),
-      },
-    );
-    declarationsOf(settings).namespaces.set(app.name, namespace);
+    // The namespace, and who may connect to it.
+    const namespace = createNamespace(name, app, settings, this);
     const inNamespace = { ...child, dependsOn: [namespace] };
-    const metadata = (objectName: string) => ({ name: objectName, namespace: app.name });
-    const callers: string[] = [];
-    const limits = new Map<string, readonly string[]>();
-    for (const { app: other } of ofStackFile) {
-      const requests = allowedRequests(other.limitedCalls ?? [], app.name);
-      if (other.calls.includes(app.name)) callers.push(other.name);
-      if (requests !== undefined) limits.set(other.name, requests);
-    }
-    // Later code can add routes. The policy is created after it, so that transformations get plain rules.
-    const routes = allRoutes(settings);
-    void routes.then((all) =>
-      operatorObject(
-        `${name}-policy`,
-        ciliumPolicy({
-          ...metadata(app.name),
-          spec: policySpec(app, callers, all, limits),
-        }),
-        inNamespace,
-      ),
-    );
+    const clients = clientsOf(app, settings);
+    createNetworkPolicy(name, app, settings, clients, inNamespace);
     if (listed === undefined) {
       openCalledApps(name, app, settings, child);
       void warnWithoutGuard(app.name, settings);
     }
 
-    const isMarked = settings.backup !== undefined && args.backupSecrets !== undefined;
-    const needs: pulumi.Resource[] = [namespace, ...volumeClaims(name, app, inNamespace, isMarked)];
+    // What its pods need: volumes, files and secrets.
+    const hasClaimBackups = settings.backup !== undefined && args.backupSecrets !== undefined;
+    const needs: pulumi.Resource[] = [
+      namespace,
+      ...volumeClaims(name, app, inNamespace, hasClaimBackups),
+    ];
     if (app.gpu === true) needs.push(gpuRuntime(name, app, inNamespace));
-    needs.push(...appShareClaims(name, app, isMarked, inNamespace));
+    needs.push(...appShareClaims(name, app, hasClaimBackups, inNamespace));
     if (args.app.use === "registry") openRegistryCaches(name, app.name, inNamespace);
 
     const { appBackups } = settings;
+    const hasVolumes = Object.keys(app.volumes).length > 0;
     if (hasVolumes && appBackups !== undefined && args.backupSecrets !== undefined) {
       const provider = this.getProvider("kubernetes:core/v1:Namespace");
       const shared = { providers: provider ? [provider] : [], dependsOn: opts?.dependsOn ?? [] };
@@ -186,53 +130,162 @@ export class App extends pulumi.ComponentResource {
       opts: inNamespace,
     });
     needs.push(...configuration.resources);
-    const ofFeatures = (args.featureSecrets ?? []).filter((one) => one.namespace === app.name);
+    const ofFeatures = (args.featureSecrets ?? []).filter(
+      (secret) => secret.namespace === app.name,
+    );
     for (const { name: secret, stringData } of ofFeatures) {
-      const content = { metadata: metadata(secret), stringData };
+      const content = { metadata: { name: secret, namespace: app.name }, stringData };
       needs.push(new k8s.core.v1.Secret(`${name}-${secret}`, content, inNamespace));
     }
 
-    const workload = {
-      metadata: {
-        ...metadata(app.name),
-        annotations: configuration.workloadAnnotations,
-      },
-    };
+    this.urls = urlsOf(app);
+    this.registerOutputs({ urls: this.urls, generatedSecrets: generatedVariables(app) });
+
+    // The pods, and their addresses.
     const resolver = app.home && declarationsOf(settings).homeResolver;
     const afterNeeds = {
       ...child,
-      dependsOn: resolver?.then((all) => [...needs, ...all]) ?? needs,
+      dependsOn: resolver?.then((ofResolver) => [...needs, ...ofResolver]) ?? needs,
     };
-    this.urls =
-      app.port === undefined
-        ? []
-        : hostnames.map((one) => `https://${one}`).concat(app.lanUrl ?? []);
-    this.registerOutputs({ urls: this.urls, generatedSecrets: generatedVariables(app) });
     if (scalesToZero(app)) {
       const service = knativeService(`${name}-server`, app, configuration, afterNeeds);
       knativeAddresses(name, app, settings, { ...child, dependsOn: [service] });
-      admitCallers(name, app.name, callers, limits, inNamespace);
+      admitCallers(name, app.name, clients.callers, clients.limits, inNamespace);
       return;
     }
     if (isExternal(app)) {
       serveExternalPods(name, app, [...(configuration.secrets ?? []), ...ofFeatures], afterNeeds);
-    } else if (schedule === undefined) {
-      const spec = deploymentSpec(app, configuration.podAnnotations);
-      appDeployment(`${name}-server`, app, { ...workload, spec }, afterNeeds);
     } else {
-      const spec = cronJobSpec({ ...app, schedule }, configuration.podAnnotations);
-      appCronJob(`${name}-job`, app, { ...workload, spec }, afterNeeds);
+      createWorkload(name, app, configuration, afterNeeds);
     }
-    if (app.replicas > 1) {
-      new k8s.policy.v1.PodDisruptionBudget(
-        `${name}-budget`,
-        {
-          metadata: metadata(app.name),
-          spec: { maxUnavailable: 1, selector: { matchLabels: labelsOf(app.name) } },
-        },
-        inNamespace,
-      );
-    }
+    if (app.replicas > 1) createDisruptionBudget(name, app, inNamespace);
     appServices(name, app, settings, inNamespace);
   }
+}
+
+/** Adds what the other sections and applications decide. */
+function withClusterFacts(app: AppModel, settings: AppArgs["settings"]): AppModel {
+  return {
+    ...app,
+    ...homePartOf(app, settings),
+    callsKourier: settings.apps.some(
+      (callee) => scalesToZero(callee) && app.calls.includes(callee.name),
+    ),
+    sharedStorage: settings.sharedStorage,
+    shares: settings.shares,
+    placement: placementOf(settings),
+    proxyAddress: settings.gateway.proxy?.address,
+  };
+}
+
+/** The inputs of the component. The policy pack reads them. */
+function policyInputs(app: AppModel, entry: ResolvedApp["entry"]): pulumi.Inputs {
+  const hasAddedDatabase =
+    entryOf(entry)?.wasReleasedWithoutDatabase && isOn(valueAt(entry, "database"));
+  return {
+    app: app.name,
+    site: app.site,
+    ...(isHomeOnly(app) && { access: app.access, hostnames: app.hostnames }),
+    ...declaredPrivileges(app),
+    ...(isExternal(app) && { literals: literalVariables(app) }),
+    // For `withDeployedDatabases`.
+    ...(hasAddedDatabase && { database: true }),
+  };
+}
+
+/** The namespace waits until the guard has accepted all applications. The other objects wait for it. */
+function createNamespace(
+  name: string,
+  app: AppModel,
+  settings: AppArgs["settings"],
+  parent: pulumi.Resource,
+): k8s.core.v1.Namespace {
+  const accepted = allDeclared(settings).then((declarations) => declarations.accepted);
+  const labels = {
+    ...readsSecretsLabel,
+    "pod-security.kubernetes.io/enforce": namespaceSecurity(app),
+    ...(isHomeOnly(app) && { [homeAccessLabel.key]: homeAccessLabel.value }),
+  };
+  const namespace = new k8s.core.v1.Namespace(
+    name,
+    { metadata: { name: app.name, labels } },
+    // Kubernetes would delete every claim with the namespace, also one that only an earlier entry had.
+    { parent, retainOnDelete: true, dependsOn: accepted.then<pulumi.Resource[]>(() => []) },
+  );
+  declarationsOf(settings).namespaces.set(app.name, namespace);
+  return namespace;
+}
+
+/** The applications of the stack file that call an application. */
+interface Clients {
+  readonly callers: readonly string[];
+  /** The allowed requests of the callers that have `paths`. */
+  readonly limits: ReadonlyMap<string, readonly string[]>;
+}
+
+function clientsOf(app: AppModel, settings: AppArgs["settings"]): Clients {
+  const callers: string[] = [];
+  const limits = new Map<string, readonly string[]>();
+  for (const { app: caller } of resolvedAppsOf(settings)) {
+    const requests = allowedRequests(caller.limitedCalls ?? [], app.name);
+    if (caller.calls.includes(app.name)) callers.push(caller.name);
+    if (requests !== undefined) limits.set(caller.name, requests);
+  }
+  return { callers, limits };
+}
+
+/** Later code can add routes. The policy is created after it, so that transformations get plain rules. */
+function createNetworkPolicy(
+  name: string,
+  app: AppModel,
+  settings: AppArgs["settings"],
+  { callers, limits }: Clients,
+  opts: pulumi.CustomResourceOptions,
+): void {
+  void allRoutes(settings).then((routes) => {
+    const spec = policySpec(app, callers, routes, limits);
+    operatorObject(
+      `${name}-policy`,
+      ciliumPolicy({ name: app.name, namespace: app.name, spec }),
+      opts,
+    );
+  });
+}
+
+function urlsOf({ port, hostnames, lanUrl }: AppModel): readonly string[] {
+  if (port === undefined) return [];
+  return hostnames.map((hostname) => `https://${hostname}`).concat(lanUrl ?? []);
+}
+
+/** Creates the Deployment, or the CronJob of an application with a schedule. */
+function createWorkload(
+  name: string,
+  app: AppModel,
+  { workloadAnnotations, podAnnotations }: ReturnType<typeof appConfiguration>,
+  opts: pulumi.CustomResourceOptions,
+): void {
+  const { schedule } = app;
+  const metadata = { name: app.name, namespace: app.name, annotations: workloadAnnotations };
+  if (schedule === undefined) {
+    const spec = deploymentSpec(app, podAnnotations);
+    appDeployment(`${name}-server`, app, { metadata, spec }, opts);
+  } else {
+    const spec = cronJobSpec({ ...app, schedule }, podAnnotations);
+    appCronJob(`${name}-job`, app, { metadata, spec }, opts);
+  }
+}
+
+function createDisruptionBudget(
+  name: string,
+  app: AppModel,
+  opts: pulumi.CustomResourceOptions,
+): void {
+  new k8s.policy.v1.PodDisruptionBudget(
+    `${name}-budget`,
+    {
+      metadata: { name: app.name, namespace: app.name },
+      spec: { maxUnavailable: 1, selector: { matchLabels: labelsOf(app.name) } },
+    },
+    opts,
+  );
 }

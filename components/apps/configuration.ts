@@ -106,8 +106,8 @@ export function appConfiguration(
   const reloaded = new Set([
     ...(readsVault ? [app.name] : []),
     ...(readsModelKey ? [modelKeySecret.name] : []),
-    ...[extension, extension.proxy].flatMap((one) =>
-      Object.values(one?.secrets ?? {}).map((ref) => ref.name),
+    ...[extension, extension.proxy].flatMap((part) =>
+      Object.values(part?.secrets ?? {}).map((ref) => ref.name),
     ),
   ]);
   // Each run of a job reads the current values.

@@ -210,7 +210,9 @@ export function copySteps(
   const volumes = [
     volume,
     ...(templates?.volumes ?? []),
-    ...appVolumes(app).filter((one) => !one.persistentVolumeClaim && files.includes(one.name)),
+    ...appVolumes(app).filter(
+      (volume) => !volume.persistentVolumeClaim && files.includes(volume.name),
+    ),
   ];
   return { pod: { initContainers, ...pulls }, mount, volume, volumes };
 }

@@ -1,7 +1,14 @@
 import { variablesSecret } from "../../config/model/apps/external";
 import { loginObjectOf, servicesBySecrets } from "../../config/model/apps/services";
 import { claimedGib } from "../../config/model/cost/quantity";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/json";
+import { type JsonObject, objectAt } from "../../config/base/json";
+import type {
+  CronJob,
+  Deployment,
+  Namespace,
+  PersistentVolumeClaim,
+} from "../../config/base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../config/base/kubernetes/kinds/live";
 import type {
   DeployedApp,
   DeployedMount,
@@ -16,103 +23,126 @@ import { datastoreAnnotation, datastoreOf, machineAnnotation } from "./claims";
 import { type ContainerText, textsOfPod } from "./expansion";
 import { sharedStorageClass } from "./sharedVolume";
 
-function mountsOf(deployment: JsonObject): readonly DeployedMount[] {
-  const pod = objectAt(deployment, "spec", "template", "spec");
-  const claims = new Map(
-    objectsAt(pod, "volumes").map((one) => [
-      textAt(one, "name"),
-      textAt(one, "persistentVolumeClaim", "claimName"),
-    ]),
-  );
-  return objectsAt(pod, "containers")
-    .flatMap((container) => objectsAt(container, "volumeMounts"))
-    .map((mount) => ({
-      path: textAt(mount, "mountPath"),
-      claim: claims.get(textAt(mount, "name")) ?? "",
-      directory: textAt(mount, "subPath") || ".",
-      isReadOnly: mount["readOnly"] === true,
-    }));
-}
+/* Reads the applications from a state. `resources` has the type and the outputs of each resource, by URN. */
+
+const types = {
+  configMap: "kubernetes:core/v1:ConfigMap",
+  cronJob: "kubernetes:batch/v1:CronJob",
+  deployment: "kubernetes:apps/v1:Deployment",
+  namespace: "kubernetes:core/v1:Namespace",
+  password: "random:index/randomPassword:RandomPassword",
+  secret: "kubernetes:core/v1:Secret",
+};
+
+/** The name of a password's resource: that of its App, and the variable. */
+const passwordName = /^(.*)-(\w+)$/;
+
+const nameOf = (object: KubernetesObject): string => object.metadata?.name ?? "";
 
 const childrenOfApps = (resources: JsonObject, type: string) =>
   Object.entries(resources).flatMap(([urn, resource]) => {
-    const [, resourceName] = urn.split(`hybrid:app:App$${type}::`);
+    const [, resourceName] = urn.split(`${resourceType.app}$${type}::`);
     return resourceName === undefined
       ? []
       : [{ resourceName, object: objectAt(resource, "outputs") }];
   });
 
+/** The objects of one type that the applications have, by namespace. */
+function byNamespace(resources: JsonObject, type: string): (name: string) => readonly JsonObject[] {
+  const objects = childrenOfApps(resources, type).map(({ object }) => object);
+  return (name) =>
+    objects.filter(({ metadata }: KubernetesObject) => (metadata?.namespace ?? "") === name);
+}
+
 /** Commands, arguments and variables of the deployed pods of an application. */
-export const textsInState = (resources: JsonObject, name: string): readonly ContainerText[] =>
-  ["kubernetes:apps/v1:Deployment", "kubernetes:batch/v1:CronJob"]
-    .flatMap((type) => childrenOfApps(resources, type))
-    .filter(({ object }) => textAt(object, "metadata", "namespace") === name)
-    .flatMap(({ object }) => [object, objectAt(object, "spec", "jobTemplate")])
-    .flatMap((owner) => textsOfPod(objectAt(owner, "spec", "template", "spec")));
+export function textsInState(resources: JsonObject, name: string): readonly ContainerText[] {
+  const deployments: readonly Deployment[] = byNamespace(resources, types.deployment)(name);
+  const cronJobs: readonly CronJob[] = byNamespace(resources, types.cronJob)(name);
+  const pods = [
+    ...deployments.map((deployment) => deployment.spec?.template?.spec),
+    ...cronJobs.map((cronJob) => cronJob.spec?.jobTemplate?.spec?.template?.spec),
+  ];
+  return pods.flatMap((pod) => textsOfPod(pod ?? {}));
+}
 
 /** The names of the deployed Secrets of an application. */
 export const secretsInState = (resources: JsonObject, name: string): readonly string[] =>
-  childrenOfApps(resources, "kubernetes:core/v1:Secret")
-    .filter(({ object }) => textAt(object, "metadata", "namespace") === name)
-    .map(({ object }) => textAt(object, "metadata", "name"));
+  byNamespace(resources, types.secret)(name).map(nameOf);
 
-const nameOf = (object: JsonObject): string => textAt(object, "metadata", "name");
+function mountsOf(deployment: Deployment): readonly DeployedMount[] {
+  const pod = deployment.spec?.template?.spec;
+  const claimsByVolume = new Map(
+    (pod?.volumes ?? []).map((volume) => [volume.name, volume.persistentVolumeClaim?.claimName]),
+  );
+  return (pod?.containers ?? [])
+    .flatMap((container) => container.volumeMounts ?? [])
+    .map((mount) => {
+      const subPath = mount.subPath ?? "";
+      return {
+        path: mount.mountPath ?? "",
+        claim: claimsByVolume.get(mount.name) ?? "",
+        directory: subPath || ".",
+        isReadOnly: mount.readOnly === true,
+      };
+    });
+}
 
 /** An application can be named `backup` itself, but its pod has no container `restic`. */
-const backedUpClaims = (cronJobs: readonly JsonObject[]): readonly string[] =>
+const backedUpClaims = (cronJobs: readonly CronJob[]): readonly string[] =>
   cronJobs
-    .filter((job) => nameOf(job) === "backup")
-    .map((job) => objectAt(job, "spec", "jobTemplate", "spec", "template", "spec"))
-    .filter((pod) => objectsAt(pod, "containers").some(({ name }) => name === "restic"))
-    .flatMap((pod) => objectsAt(pod, "volumes"))
-    .flatMap((volume) => textAt(volume, "persistentVolumeClaim", "claimName") || []);
+    .filter((cronJob) => nameOf(cronJob) === "backup")
+    .map((cronJob) => cronJob.spec?.jobTemplate?.spec?.template?.spec)
+    .filter((pod) => pod?.containers?.some(({ name }) => name === "restic"))
+    .flatMap((pod) => pod?.volumes ?? [])
+    .map((volume) => volume.persistentVolumeClaim?.claimName ?? "")
+    .filter(Boolean);
+
+const isShared = (claim: PersistentVolumeClaim): boolean =>
+  claim.spec?.storageClassName === sharedStorageClass;
+
+function volumeOf(claim: PersistentVolumeClaim): DeployedVolume {
+  const storageClass = claim.spec?.storageClassName ?? "";
+  const datastore = datastoreOf(storageClass);
+  const isChosen = Boolean(claim.metadata?.annotations?.[datastoreAnnotation]);
+  const machine = claim.metadata?.annotations?.[machineAnnotation] ?? "";
+  return {
+    ...(machine !== "" && { machine }),
+    ...(datastore !== undefined && { datastore: { name: datastore, isChosen } }),
+    name: nameOf(claim),
+    sizeGiB: claimedGib(claim.spec?.resources?.requests?.["storage"] ?? "") ?? 0,
+    site: storageClass === hcloudStorageClass ? "vps" : "home",
+  };
+}
+
+const hasHomeAccess = (namespace: Namespace): boolean =>
+  namespace.metadata?.labels?.[homeAccessLabel.key] === homeAccessLabel.value;
 
 /** @param resources type and outputs of each resource of a state, by URN */
 export function appsInState(resources: JsonObject): readonly DeployedApp[] {
-  const children = (type: string) => childrenOfApps(resources, type);
-  const claims = children(resourceType.claim);
-  const passwords = children("random:index/randomPassword:RandomPassword");
-  const byNamespace = (type: string) => {
-    const objects = children(type).map(({ object }) => object);
-    return (namespace: string): readonly JsonObject[] =>
-      objects.filter((object) => textAt(object, "metadata", "namespace") === namespace);
-  };
-  const secretsIn = byNamespace("kubernetes:core/v1:Secret");
-  const configMapsIn = byNamespace("kubernetes:core/v1:ConfigMap");
-  const cronJobsIn = byNamespace("kubernetes:batch/v1:CronJob");
-  const deploymentsIn = byNamespace("kubernetes:apps/v1:Deployment");
+  const passwords = childrenOfApps(resources, types.password);
+  const claimsIn = byNamespace(resources, resourceType.claim);
+  const secretsIn = byNamespace(resources, types.secret);
+  const configMapsIn = byNamespace(resources, types.configMap);
+  const cronJobsIn = byNamespace(resources, types.cronJob);
+  const deploymentsIn = byNamespace(resources, types.deployment);
   const outputs = new Map(
     Object.entries(resources)
-      .filter(([urn]) => urn.includes("hybrid:app:App::"))
-      .map(([urn, app]) => [urn.split("hybrid:app:App::")[1], objectAt(app, "outputs")]),
+      .filter(([urn]) => urn.includes(`${resourceType.app}::`))
+      .map(([urn, app]) => [urn.split(`${resourceType.app}::`)[1], objectAt(app, "outputs")]),
   );
-  return children("kubernetes:core/v1:Namespace").map((namespace) => {
-    const name = textAt(namespace.object, "metadata", "name");
-    const volumes = claims.flatMap(({ object }): readonly DeployedVolume[] => {
-      const storageClass = textAt(object, "spec", "storageClassName");
-      if (textAt(object, "metadata", "namespace") !== name || storageClass === sharedStorageClass)
-        return [];
-      const datastore = datastoreOf(storageClass);
-      const isChosen = textAt(object, "metadata", "annotations", datastoreAnnotation) !== "";
-      const machine = textAt(object, "metadata", "annotations", machineAnnotation);
-      return [
-        {
-          ...(machine !== "" && { machine }),
-          ...(datastore !== undefined && { datastore: { name: datastore, isChosen } }),
-          name: textAt(object, "metadata", "name"),
-          sizeGiB: claimedGib(textAt(object, "spec", "resources", "requests", "storage")) ?? 0,
-          site: storageClass === hcloudStorageClass ? "vps" : "home",
-        },
-      ];
-    });
-    const { urls, generatedSecrets: listed } = outputs.get(namespace.resourceName) ?? {};
+  // The namespace has the resource name of its App.
+  return childrenOfApps(resources, types.namespace).map(({ resourceName, object: namespace }) => {
+    const name = nameOf(namespace);
+    const volumes = claimsIn(name)
+      .filter((claim) => !isShared(claim))
+      .map(volumeOf);
+    const { urls, generatedSecrets: listed } = outputs.get(resourceName) ?? {};
     // Earlier releases have a resource for each.
-    const generatedSecrets = passwords.flatMap(({ resourceName }) => {
-      const [, owner, variable = ""] = /^(.*)-(\w+)$/.exec(resourceName) ?? [];
-      return owner === namespace.resourceName ? [variable] : [];
+    const generatedSecrets = passwords.flatMap((password) => {
+      const [, owner, variable = ""] = passwordName.exec(password.resourceName) ?? [];
+      return owner === resourceName ? [variable] : [];
     });
-    const { key, value } = homeAccessLabel;
-    const isHomeOnly = textAt(namespace.object, "metadata", "labels", key) === value;
+    const isHomeOnly = hasHomeAccess(namespace);
     const secrets = secretsIn(name).map(nameOf);
     const hasExternalPods = secrets.includes(variablesSecret);
     const hasProxy = configMapsIn(name).map(nameOf).includes(loginObjectOf(name));

@@ -1,4 +1,5 @@
-import { type JsonObject, isList, objectsAt, textAt } from "../../config/base/json";
+import type { JsonObject } from "../../config/base/json";
+import type { PodSpec } from "../../config/base/kubernetes/kinds/builtIn";
 import type { App } from "../../config/model/apps/apps";
 import { containersOf } from "../../config/model/apps/containers";
 import { dollarTokens as tokens, variablesOf } from "../../config/model/apps/variables";
@@ -24,21 +25,21 @@ const listTexts = (container: string, key: string, list: readonly unknown[] = []
   list.map((text, index) => ({ container, path: `${key}[${index}]`, text: String(text) }));
 
 /** The texts that Kubernetes expands in the containers of a pod's spec. */
-export const textsOfPod = (pod: JsonObject): readonly ContainerText[] =>
-  objectsAt(pod, "containers").flatMap((spec) => {
-    const container = textAt(spec, "name");
+export function textsOfPod(pod: JsonObject): readonly ContainerText[] {
+  const { containers }: PodSpec = pod;
+  return (containers ?? []).flatMap(({ name, command, args, env }) => {
+    const container = name ?? "";
     return [
-      ...["command", "args"].flatMap((key) => {
-        const list = spec[key];
-        return isList(list) ? listTexts(container, key, list) : [];
-      }),
-      ...objectsAt(spec, "env").map((variable) => ({
+      ...listTexts(container, "command", command ?? []),
+      ...listTexts(container, "args", args ?? []),
+      ...(env ?? []).map((variable) => ({
         container,
-        path: `env.${textAt(variable, "name")}`,
-        text: textAt(variable, "value"),
+        path: `env.${variable.name ?? ""}`,
+        text: variable.value ?? "",
       })),
     ];
   });
+}
 
 /** What the owner must know of a text. The messages leave out the text, which can be a password. */
 function notes(text: string, variables: readonly string[], wasUnescaped: boolean): Set<string> {
@@ -78,7 +79,7 @@ export function dollarWarnings(app: App, deployed: readonly ContainerText[]): re
     const prefix = owner === "" ? "" : `${owner}.`;
     const changed = texts.flatMap(({ path, text }) => {
       const wasUnescaped = deployed.some(
-        (one) => one.container === name && one.path === path && one.text === text,
+        (before) => before.container === name && before.path === path && before.text === text,
       );
       return [...notes(text, variables, wasUnescaped)].map((note) => `${path}: ${note}`);
     });

@@ -32,10 +32,12 @@ function variableValues(
   const contents = Object.fromEntries(secrets.map(({ name, stringData }) => [name, stringData]));
   return pulumi.secret(contents).apply((known) => {
     const values = new Map<string, string>();
-    for (const one of variablesOf(app, mainContainerOf(app))) {
+    for (const variable of variablesOf(app, mainContainerOf(app))) {
       const value =
-        "value" in one ? expanded(one.value, values) : known[one.secret.name]?.[one.secret.key];
-      if (value !== undefined) values.set(one.name, value);
+        "value" in variable
+          ? expanded(variable.value, values)
+          : known[variable.secret.name]?.[variable.secret.key];
+      if (value !== undefined) values.set(variable.name, value);
     }
     return Object.fromEntries(values);
   });
@@ -46,7 +48,8 @@ export function literalVariables(app: App): readonly string[] {
   const visible = visibleVariables(app);
   return Object.keys(app.env).filter(
     (name) =>
-      app.env[name] !== "" && withReferenced([name], visible).every((one) => "value" in one),
+      app.env[name] !== "" &&
+      withReferenced([name], visible).every((variable) => "value" in variable),
   );
 }
 
@@ -83,7 +86,8 @@ export function serveExternalPods(
 ): void {
   const metadata = { name: variablesSecret, namespace: app.name };
   const hasValues = variablesOf(app, mainContainerOf(app)).some(
-    (one) => "value" in one || secrets.some((known) => known.name === one.secret.name),
+    (variable) =>
+      "value" in variable || secrets.some((known) => known.name === variable.secret.name),
   );
   new k8s.core.v1.Secret(
     `${name}.variables`,

@@ -137,7 +137,7 @@ export function openCalledApps(
         ),
     );
     const dependsOn = declared.then(({ namespaces }) =>
-      [caller.name, called].flatMap((one) => namespaces.get(one) ?? []),
+      [caller.name, called].flatMap((appName) => namespaces.get(appName) ?? []),
     );
     const limits = new Map(requests && [[caller.name, requests]]);
     const policy = settings.apps.some((app) => app.name === called && scalesToZero(app))

@@ -36,7 +36,7 @@ import { withReferences } from "../../config/problems/references";
 function closedPorts(settings: Settings, inCode: readonly AppSettings[]): readonly Problem[] {
   const open = publishedPorts(settings).map(portText);
   return publicPortsOf(inCode)
-    .filter((port) => eachPort(port).some((one) => !open.includes(portText(one))))
+    .filter((port) => eachPort(port).some((single) => !open.includes(portText(single))))
     .map(({ port, to, protocol, description }) => ({
       path: "network.publishedPorts",
       message: `expected ${port}${to === undefined ? "" : `-${to}`}/${protocol} in the list, got none; an application in TypeScript publishes it`,
@@ -116,7 +116,7 @@ async function checkApps(settings: Settings, refusesOnlyData = false): Promise<v
   ).map(named);
   const found = inCode.length > 0 ? checks.flatMap((check) => check(all)) : [];
   const ofChecks = withTolerance(found, toleranceOfRun(exportedResources));
-  const tolerated = ofChecks.filter((one) => !found.includes(one)).map(named);
+  const tolerated = ofChecks.filter((problem) => !found.includes(problem)).map(named);
   const problems = [
     ...[...ofChecks.filter(isError), ...closedPorts(settings, inCode)].map(named),
     ...ofData,
@@ -125,13 +125,16 @@ async function checkApps(settings: Settings, refusesOnlyData = false): Promise<v
   problems.push(...repeatedHostnames(settings, [...hostnames, ...homeHostnames(all.apps)], apps));
   const resources = await deployedResources();
   // The fix of another problem can contradict these.
-  const lacks = problems.length > 0 ? [] : resolved.flatMap((one) => lackProblems(one, resources));
+  const lacks =
+    problems.length > 0
+      ? []
+      : resolved.flatMap((resolvedApp) => lackProblems(resolvedApp, resources));
   problems.push(...lacks.filter(isError));
   const refused = refusesOnlyData ? ofData : problems;
   const warnings = [
     ...[...problems, ...tolerated]
-      .filter((one) => !refused.includes(one))
-      .map((one) => formatProblem(one, pulumi.getStack())),
+      .filter((problem) => !refused.includes(problem))
+      .map((problem) => formatProblem(problem, pulumi.getStack())),
     ...lacks.filter(({ isWarning }) => isWarning).map(lackText),
     ...dataWarnings(deployed, apps),
     ...accessWarnings(deployed, apps),

@@ -1,7 +1,8 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { keptNamespaceSuffix } from "../../config/deployed/apps/keptNamespace";
-import { textAt } from "../../config/base/json";
+import { objectAt } from "../../config/base/json";
+import type { Namespace } from "../../config/base/kubernetes/kinds/builtIn";
 import { replacedNode } from "../../config/base/pulumi/replaceRun";
 import type { Settings } from "../../config/sections/settings";
 import { deployedResources, retainedUrns } from "../../config/base/pulumi/stackState";
@@ -25,12 +26,15 @@ export async function keepRemovedNamespaces(
   ]);
   const removed = Object.entries(resources)
     .filter(([urn]) => urn.includes(appNamespace))
-    .map(([urn, resource]) => ({ urn, name: textAt(resource, "outputs", "metadata", "name") }))
+    .map(([urn, resource]) => {
+      const namespace: Namespace = objectAt(resource, "outputs");
+      return { urn, name: namespace.metadata?.name ?? "" };
+    })
     .filter(({ name }) => !namespaces.has(name));
   if (removed.length === 0 || replacedNode() !== undefined) return;
   const retained = retainedUrns();
   const labels = { ...readsSecretsLabel, "pod-security.kubernetes.io/enforce": "restricted" };
-  for (const { urn, name } of removed.filter((one) => !retained.has(one.urn))) {
+  for (const { urn, name } of removed.filter((namespace) => !retained.has(namespace.urn))) {
     new k8s.core.v1.Namespace(
       `${urn.split(appNamespace)[1] ?? name}${keptNamespaceSuffix}`,
       { metadata: { name, labels } },

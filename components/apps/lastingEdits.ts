@@ -30,8 +30,8 @@ export function identityWarnings(
   const inState: Lookup = (name) =>
     deployed.find(({ container, path }) => container === app.name && path === `env.${name}`)?.text;
   const inStackFile: Lookup = (name) =>
-    visibleVariables(app).flatMap((one) =>
-      one.name === name && "value" in one ? one.value : [],
+    visibleVariables(app).flatMap((variable) =>
+      variable.name === name && "value" in variable ? variable.value : [],
     )[0];
   return Object.entries(entryOf(entry)?.identity ?? {}).flatMap(([variable, consequence]) => {
     const [before, after] = [inState, inStackFile].map((lookup) => expanded(variable, lookup));

@@ -54,7 +54,7 @@ function egressRules(app: App, routes: readonly Route[]) {
   const { egress, site, extension, home, placement = hybridPlacement } = app;
   const targets = [egress, extension?.hosts ?? []].flat();
   const destinations = destinationsOf(targets);
-  const hosts = destinations.filter((one) => !isNetwork(one));
+  const hosts = destinations.filter((destination) => !isNetwork(destination));
   const overHttps = hosts
     .filter(({ port }) => port === undefined || (port.port === 443 && port.protocol === "tcp"))
     .map(({ host }) => host);
@@ -129,7 +129,7 @@ export function policySpec(
       : []),
     ...(unlimited.length > 0 ? [callerRule(app, unlimited)] : []),
     ...[...limits].flatMap(([caller, requests]) => limitedCallerRules(app, caller, requests)),
-    ...published.map((one) => ({ ...sources.ports, toPorts: [portRule(one)] })),
+    ...published.map((publishedPort) => ({ ...sources.ports, toPorts: [portRule(publishedPort)] })),
     ...(isHomeOnly(app) ? tunnelRules(homeOf(app), published.map(portRule)) : []),
     // The other rules serve the former pods until the first revision is ready.
     ...(scalesToZero(app) ? fromKnative : []),

@@ -30,7 +30,7 @@ export function publicRoute(
   { settings, hostname, namespace, service, port, pods, paths = [], backend }: PublicRouteArgs,
   opts: pulumi.CustomResourceOptions,
 ): k8s.apiextensions.CustomResource {
-  const hostnames = [hostname].flat().map((one) => cleanArguments(dnsName, one) as string);
+  const hostnames = [hostname].flat().map((written) => cleanArguments(dnsName, written) as string);
   const listeners = listenersFor(settings, hostnames);
   const declarations = declarationsOf(settings);
   if (listeners.some((listener) => declarations.listeners?.includes(listener) === false)) {
@@ -40,12 +40,12 @@ export function publicRoute(
   }
   declarations.hostnames.push(...hostnames);
   declarations.routes.push({ hostnames, namespace: backend?.namespace ?? namespace, pods });
-  for (const [other, labels] of new Map(paths.map((path) => [path.port, path.labels]))) {
-    if (pods === undefined || other === pods.port) continue;
+  for (const [pathPort, labels] of new Map(paths.map((path) => [path.port, path.labels]))) {
+    if (pods === undefined || pathPort === pods.port) continue;
     declarations.routes.push({
       hostnames,
       namespace,
-      pods: { labels: labels ?? pods.labels, port: other },
+      pods: { labels: labels ?? pods.labels, port: pathPort },
     });
   }
   const spec = routeSpec(

@@ -39,7 +39,7 @@ export function withRoots(app: App, pod: PodSpec): PodSpec {
     const own = (container.env ?? []) as k8s.types.input.core.v1.EnvVar[];
     const added = Object.entries(roots.variables)
       .map(([name, value]) => ({ name, value }))
-      .filter(({ name }) => !own.some((one) => one.name === name));
+      .filter(({ name }) => !own.some((variable) => variable.name === name));
     return {
       ...container,
       env: [...environment(added), ...own],

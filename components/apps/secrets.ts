@@ -56,7 +56,7 @@ export function secretValues(
       resourceName: `${name}-${variable}`,
       wasGenerated: async () =>
         (await deployedApps()).some(
-          (one) => one.name === app.name && one.generatedSecrets.includes(variable),
+          (deployed) => deployed.name === app.name && deployed.generatedSecrets.includes(variable),
         ),
     };
     passwords.set(variable, lastingSecret(request, { parent }));

@@ -54,15 +54,15 @@ export function appServices(
       },
       opts,
     );
-  const withProtocol = <Port extends { readonly targetPort: number }>(one: Port): Port =>
-    one.targetPort === app.grpcPort ? { ...one, appProtocol: "kubernetes.io/h2c" } : one;
+  const withProtocol = <Port extends { readonly targetPort: number }>(port: Port): Port =>
+    port.targetPort === app.grpcPort ? { ...port, appProtocol: "kubernetes.io/h2c" } : port;
   const port = frontPort(app);
   const http =
     port === undefined ? [] : [{ name: "http", port: 80, targetPort: port, protocol: "TCP" }];
   const singlePorts = portsOf(app).flatMap(eachPort);
   // A published HTTP port 80 would be there twice.
-  const others = singlePorts.filter((one) => app.port !== 80 || portText(one) !== "80/tcp");
-  const ports = [...http.map(withProtocol), ...others.map((one) => servicePort(one, one.port))];
+  const others = singlePorts.filter((port) => app.port !== 80 || portText(port) !== "80/tcp");
+  const ports = [...http.map(withProtocol), ...others.map((port) => servicePort(port, port.port))];
   if (ports.length === 0) return;
   const hasProxyPod = isExternal(app) && app.extension?.proxy !== undefined;
   const service = createService("service", serviceOf(app), {
@@ -85,12 +85,14 @@ export function appServices(
   if (paths.length > 0) {
     const routed = [...new Set(paths.map((route) => route.port))];
     createService("routes", routesService(app.name), {
-      ports: routed.map((one) => withProtocol(servicePort({ port: one, protocol: "tcp" }, one))),
+      ports: routed.map((target) =>
+        withProtocol(servicePort({ port: target, protocol: "tcp" }, target)),
+      ),
     });
   }
 
-  const published = singlePorts.flatMap((one) =>
-    one.publicPort === undefined ? [] : [servicePort(one, one.publicPort)],
+  const published = singlePorts.flatMap((port) =>
+    port.publicPort === undefined ? [] : [servicePort(port, port.publicPort)],
   );
   if (isHomeOnly(app)) {
     // The home proxy serves its host names.

@@ -102,7 +102,7 @@ export function appShareClaims(
   const mounted = sharedDirectoriesOf(app, app).flatMap(({ storage }) => storage ?? []);
   return [
     ...distinctExports(mounted)
-      .filter((one) => !saved.map(savedClaimName).includes(sharedClaimName(one)))
+      .filter((storage) => !saved.map(savedClaimName).includes(sharedClaimName(storage)))
       .map((storage) => sharedClaim(name, app.name, storage, opts)),
     ...saved.map((storage) => sharedClaim(name, app.name, storage, opts, true)),
   ];

@@ -1,5 +1,6 @@
 import { posix } from "node:path";
 import type * as k8s from "@pulumi/kubernetes";
+import { isWithin } from "../../catalog/apps/foreignFiles";
 import { images } from "../../catalog/images";
 import { helpersOf } from "../../config/model/apps/containers";
 import { ownersName, volumeName } from "../../config/model/apps/names";
@@ -35,11 +36,13 @@ function step(app: App, text: string, args: readonly Argument[]): Container[] {
 
 /** The runtime would create the directories between a volume and a mount in it, and only root could write to them. */
 function parentSteps(app: App): Container[] {
-  const all = volumeMounts(app).map((mount) => ({ mount, at: mount.mountPath as string }));
-  const deepestFirst = all.toSorted((left, right) => right.at.length - left.at.length);
-  const parents = all.flatMap(({ at }, index): Argument[] => {
-    const outer = deepestFirst.find((other) => at.startsWith(`${other.at}/`));
-    const between = outer && posix.dirname(at).slice(outer.at.length);
+  const mounts = volumeMounts(app).map((mount) => ({ mount, path: mount.mountPath as string }));
+  const deepestFirst = mounts.toSorted((left, right) => right.path.length - left.path.length);
+  const parents = mounts.flatMap(({ path }, index): Argument[] => {
+    const outer = deepestFirst.find(
+      (candidate) => candidate.path !== path && isWithin(path, candidate.path),
+    );
+    const between = outer && posix.dirname(path).slice(outer.path.length);
     const mountPath = `/mnt/${index}`;
     return between ? [[mountPath + between, { ...outer.mount, mountPath }]] : [];
   });
@@ -52,7 +55,7 @@ function parentSteps(app: App): Container[] {
  * make all existing files writable for the group, which sshd and PostgreSQL refuse.
  */
 export function ownerSteps(app: App): Container[] {
-  if (app.user !== 0) return app.migrates ? parentSteps(app) : [];
+  if (app.user !== 0) return app.createsMountParents ? parentSteps(app) : [];
   if (app.setsOwners) return [];
   const claims = Object.keys(app.volumes).map(volumeName);
   const mounts = helpersOf(app)

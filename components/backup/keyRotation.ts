@@ -1,7 +1,8 @@
 import { settingOf } from "../../config/sections/backup";
 import { backupNamespace, maintenanceName } from "../../config/model/backups/server";
 import { textFix } from "../../config/problems/fix";
-import { type JsonObject, textAt } from "../../config/base/json";
+import { type JsonObject, objectAt, textAt } from "../../config/base/json";
+import type { KubernetesObject } from "../../config/base/kubernetes/kinds/live";
 import { deriveKey } from "../../config/base/secrets/derive";
 import { keyId, keyNumberOf } from "../../config/sections/keyNumbers";
 import { isSeed } from "../../config/deployed/state/seed";
@@ -36,9 +37,12 @@ export function repositoryKeyProblems(
   const deployed = numbers.find(
     (number) => deriveKey(seed, ...repositoryKey, number).toString("hex") === key,
   );
-  const place = [bucketFolder(appBackups), appBackups.endpoint].map((one) => JSON.stringify(one));
+  const place = [bucketFolder(appBackups), appBackups.endpoint].map((part) => JSON.stringify(part));
   const staysInPlace = Object.values(resources)
-    .filter((one) => textAt(one, "outputs", "metadata", "name") === maintenanceName)
+    .filter((resource) => {
+      const object: KubernetesObject = objectAt(resource, "outputs");
+      return object.metadata?.name === maintenanceName;
+    })
     .some((job) => place.every((part) => JSON.stringify(job).includes(part)));
   if (deployed === undefined || deployed === wanted || !staysInPlace) return [];
   const id = keyId(...repositoryKey);

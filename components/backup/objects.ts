@@ -96,7 +96,7 @@ function cronJob(settings: Settings, bucket: BucketSettings): PlannedObject {
 }
 
 function access(bucket: BucketSettings): readonly PlannedObject[] {
-  const toApi = { toEntities: ["kube-apiserver"], toPorts: [tcp(6_443)] } as const;
+  const toApi = { toEntities: ["kube-apiserver"], toPorts: [tcp(6443)] } as const;
   return [
     kubernetesObject({ apiVersion: "v1", kind: "ServiceAccount", metadata }),
     ...boundRole({ name: "hybrid-backup-objects" }, metadata, [

@@ -128,7 +128,9 @@ export class BackupServer extends pulumi.ComponentResource {
     if (sites.length === 0) return new Map();
     const opts = { parent: this, dependsOn };
     const names = sorted(this.#clients.map((client) => client.name));
-    const htpasswd = key.apply((text) => names.map((one) => htpasswdLine(text, one)).join(""));
+    const htpasswd = key.apply((text) =>
+      names.map((clientName) => htpasswdLine(text, clientName)).join(""),
+    );
     const logins = new k8s.core.v1.Secret(
       `${name}-logins`,
       { metadata: metadata(loginsSecret.name), stringData: { [loginsSecret.key]: htpasswd } },
@@ -142,7 +144,9 @@ export class BackupServer extends pulumi.ComponentResource {
     const createServer = (site: Site): pulumi.Resource[] => {
       const labels = serverLabelsAt(site);
       // A new pod has a new client's login at once, and a new key of the bucket.
-      const clients = sorted(this.#clients.flatMap((one) => (one.site === site ? [one.name] : [])));
+      const clients = sorted(
+        this.#clients.flatMap((client) => (client.site === site ? [client.name] : [])),
+      );
       const content = pulumi.jsonStringify([
         key,
         bucketKeys.backupAccessKeyId,

@@ -20,7 +20,7 @@ export function apiEndpointNodes(
 ): readonly NodeAddress[] {
   const { apiThrough } = cluster;
   return topologyOf({ cluster, nodes }).api.toSorted(
-    (one, other) => Number(other.name === apiThrough) - Number(one.name === apiThrough),
+    (left, right) => Number(right.name === apiThrough) - Number(left.name === apiThrough),
   );
 }
 

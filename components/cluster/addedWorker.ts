@@ -18,6 +18,7 @@ import type { NodeSettings, Settings } from "../../config/sections/settings";
 import { schemaProblems } from "../../config/checks/input/schemaProblems";
 import { lateValues, throwProblems, type WrittenNode } from "../../config/settingsInCode";
 import { deployedResources, exportedResources } from "../../config/base/pulumi/stackState";
+import type { JsonObject } from "../../config/base/json";
 import { claimNames } from "./defaults";
 
 /** A worker that is not in the settings of its cluster. */
@@ -51,6 +52,26 @@ export function checkedWorkerArgs<Args>(
   address: () => pulumi.Output<string>,
 ): Args {
   const { settings } = cluster;
+  const node = parseWorker(written, settings);
+  claimNames("node", [node.name]);
+
+  const withWorker = { ...settings, nodes: [...settings.nodes, node] };
+  const index = settings.nodes.length;
+  const problems = checks.flatMap((check) => check(withWorker));
+  throwProblems(ofEntry(withTolerance(problems, toleranceOfRun(exportedResources)), index));
+  for (const tolerated of ofEntry(problems, index)) void warn(formatProblem(tolerated));
+
+  const stateCheck = deployedResources().then((resources) => {
+    const deployed = nodesBelowAnyParent(resources);
+    if (replacedNode() === node.name) return;
+    throwProblems(ofEntry(nodeChanges(withWorker, deployed), index));
+  });
+  void guardRun(stateCheck.catch(asGuardRefusal));
+  return cluster.workerArgs(node, address);
+}
+
+/** @throws ConfigError unless it is a valid entry that the cluster can add */
+function parseWorker(written: WrittenNode, settings: Settings): NodeSettings {
   throwProblems(lateValues(written, ["node"]));
   const entry = cleanArguments(nodeSchema, written);
   throwProblems(ofEntry(schemaProblems({ nodes: [entry] }), 0));
@@ -62,29 +83,16 @@ export function checkedWorkerArgs<Args>(
       { path: "nodes", label: "node", message, ...textFix(`move it to ${keyName("nodes")}`) },
     ]);
   }
-  claimNames("node", [node.name]);
-  const all = { ...settings, nodes: [...settings.nodes, node] };
-  const index = settings.nodes.length;
-  const found = checks.flatMap((check) => check(all));
-  throwProblems(ofEntry(withTolerance(found, toleranceOfRun(exportedResources)), index));
-  for (const tolerated of ofEntry(found, index)) void warn(formatProblem(tolerated));
-  void guardRun(
-    deployedResources()
-      .then((resources) => {
-        // It can have any parent.
-        const nodes = deployedNodes(
-          Object.fromEntries(
-            Object.entries(resources).map(([urn, one]) => [
-              urn.replace(`${resourceType.talosNode}$`, () => belowNode),
-              one,
-            ]),
-          ),
-        );
-        if (replacedNode() !== node.name) throwProblems(ofEntry(nodeChanges(all, nodes), index));
-      })
-      .catch(asGuardRefusal),
+  return node;
+}
+
+/** The nodes of a state. An added worker can have any parent, so each is read as if it were below its cluster. */
+function nodesBelowAnyParent(resources: JsonObject): ReturnType<typeof deployedNodes> {
+  const entries = Object.entries(resources).map(
+    ([urn, resource]) =>
+      [urn.replace(`${resourceType.talosNode}$`, () => belowNode), resource] as const,
   );
-  return cluster.workerArgs(node, address);
+  return deployedNodes(Object.fromEntries(entries));
 }
 
 /** Below another parent, it still has the providers of its cluster. */

@@ -101,6 +101,7 @@ export function secretsFrom<Wanted extends Key>(
   return Object.fromEntries(entries) as Record<Wanted, pulumi.Output<string>>;
 }
 
+/** The names that this run has claimed, each after its kind. */
 const taken = ofRun(() => new Set<string>());
 
 const claims = {
@@ -113,8 +114,10 @@ const claims = {
 export function claimNames(kind: keyof typeof claims, names: readonly string[]): void {
   const { label, fix } = claims[kind];
   const repeated = names.filter((name) => taken().has(`${kind} ${name}`));
-  const message = `expected a new ${kind}, got ${repeated.join(", ")}, which this program already has`;
-  throwProblems(repeated.length === 0 ? [] : [{ path: label, label, message, ...textFix(fix) }]);
+  if (repeated.length > 0) {
+    const message = `expected a new ${kind}, got ${repeated.join(", ")}, which this program already has`;
+    throwProblems([{ path: label, label, message, ...textFix(fix) }]);
+  }
   for (const name of names) taken().add(`${kind} ${name}`);
 }
 
@@ -123,24 +126,32 @@ const vendors = [
   { site: "home", vendor: "proxmoxve", key: "proxmoxApiToken" },
 ] as const;
 
+type Vendor = (typeof vendors)[number];
+
 /** The sections that HybridCluster leaves to another component. */
 const componentsBySection = [
   ["dns.zones[0]", "GaleraDns"],
   ["dns.provider", "ProviderDns"],
   ["inference.hostname", "GpuInference"],
   ["vault", "Vault"],
-  ...["apps[0]", "appBackups", "sharedStorage", "shares", "smtp"].map((at) => [at, "App"] as const),
+  ["apps[0]", "App"],
+  ["appBackups", "App"],
+  ["sharedStorage", "App"],
+  ["shares", "App"],
+  ["smtp", "App"],
   ["cluster.etcd.snapshots", "EtcdSnapshots"],
   ["backup", "EtcdSnapshots"],
 ] as const;
 
 async function warnOfUnreadSections(written: object, settings: Settings): Promise<void> {
+  // The wait lets the program create its other components.
   const created = new Set(guardedComponents(await Promise.resolve(settings)));
   if (declarationsOf(settings).namespaces.size > 0) created.add("App");
-  for (const [at, component] of componentsBySection) {
-    if (valueAtPath(written, parsePath(at)) === undefined || created.has(component)) continue;
+  for (const [section, component] of componentsBySection) {
+    const isWritten = valueAtPath(written, parsePath(section)) !== undefined;
+    if (!isWritten || created.has(component)) continue;
     await warn(
-      `${keyName(at.replace("[0]", ""))}: has no full effect, because the program creates no ${component}. Fix: create it (docs/components.md#settings)`,
+      `${keyName(section.replace("[0]", ""))}: has no full effect, because the program creates no ${component}. Fix: create it (docs/components.md#settings)`,
     );
   }
 }
@@ -150,14 +161,12 @@ export function componentOptions(
   opts: pulumi.ComponentResourceOptions | undefined,
   helmValues?: Settings["helmValues"],
 ): pulumi.ComponentResourceOptions {
-  const transformations = [
-    // An owner's component in an inline program is older than the transformations of the stack.
-    ...(opts?.parent ? [annotateObjects] : []),
-    ...(helmValues ? [withHelmValues(helmValues)] : []),
-  ];
-  return guarded(
-    transformations.length === 0 ? opts : pulumi.mergeOptions({ transformations }, opts),
-  );
+  const transformations: pulumi.ResourceTransformation[] = [];
+  // An owner's component in an inline program is older than the transformations of the stack.
+  if (opts?.parent) transformations.push(annotateObjects);
+  if (helmValues) transformations.push(withHelmValues(helmValues));
+  if (transformations.length === 0) return guarded(opts);
+  return guarded(pulumi.mergeOptions({ transformations }, opts));
 }
 
 function defaultChart(): string {
@@ -180,6 +189,91 @@ function authOptions({ parent, aliases = [] }: pulumi.ResourceOptions): pulumi.R
     : { aliases: own };
 }
 
+/** It is no child of the cluster: a recreated cluster needs the same keys. */
+function createDefaultAuth(
+  name: string,
+  settings: Settings,
+  secrets: ClusterSecrets,
+  clusterOpts: pulumi.ResourceOptions,
+): PersistentAuth {
+  return new PersistentAuth(
+    `${name}-auth`,
+    {
+      talosVersion: generatorContract,
+      sealingCertificate: secretIfSet(secrets, "sealingCertificate") ?? "",
+      sealingPrivateKey: secretIfSet(secrets, "sealingPrivateKey") ?? "",
+      unsealKeyCount: settings.vault.unseal.keyNumber,
+      keyNumbers: settings.keyNumbers,
+    },
+    authOptions(clusterOpts),
+  );
+}
+
+/** Whether the arguments are those of a program of an earlier release, which can use Pulumi's default providers. */
+const isOfEarlierRelease = ({ settings, auth, secrets }: HybridClusterInputs): boolean =>
+  isValidated(settings) && auth !== undefined && secrets === undefined;
+
+/** The SDK's types omit this method of a provider. */
+interface Packaged {
+  readonly getPackage: () => string;
+}
+
+const providersIn = (opts: pulumi.ComponentResourceOptions): pulumi.ProviderResource[] =>
+  [opts.provider ?? [], Object.values(opts.providers ?? {})].flat();
+
+/** The vendors of the nodes for which neither the options nor the parent have a provider. */
+function vendorsWithoutProvider(
+  settings: Settings,
+  opts: pulumi.ComponentResourceOptions,
+): readonly Vendor[] {
+  const isGiven = (vendor: string): boolean =>
+    providersIn(opts).some((provider) => (provider as unknown as Packaged).getPackage() === vendor);
+  const isInherited = (vendor: string): boolean =>
+    opts.parent?.getProvider(`${vendor}:index:Any`) !== undefined;
+  return vendors.filter(
+    ({ site, vendor }) => hasAccountAt(settings, site) && !isGiven(vendor) && !isInherited(vendor),
+  );
+}
+
+function withProviders(
+  opts: pulumi.ComponentResourceOptions,
+  created: readonly pulumi.ProviderResource[],
+): pulumi.ComponentResourceOptions {
+  if (created.length === 0) return opts;
+  const { provider: _provider, ...others } = opts;
+  return { ...others, providers: [...providersIn(opts), ...created] };
+}
+
+/** The tokens for the providers that the cluster creates, and for the CSI driver of Hetzner. */
+function requiredTokens(
+  { secrets = {}, hcloudCsiToken }: HybridClusterInputs,
+  settings: Settings,
+  withoutProvider: readonly Vendor[],
+) {
+  const keys: (Vendor["key"] | "hcloudCsiToken")[] = withoutProvider.map(({ key }) => key);
+  if (hasSite(settings, "vps")) keys.push("hcloudCsiToken");
+  return secretsFrom(
+    { ...secrets, hcloudCsiToken: hcloudCsiToken ?? secrets.hcloudCsiToken },
+    keys,
+  );
+}
+
+function warnOfArguments(
+  inputs: HybridClusterInputs,
+  settings: Settings,
+  upgrade: HeldVersions | undefined,
+): void {
+  const isInCode = !isValidated(inputs.settings);
+  // Validated settings have these sections, whether the owner wrote them or not.
+  const written = isInCode
+    ? inputs.settings
+    : { ...settings, vault: undefined, appBackups: undefined };
+  if (!isOfEarlierRelease(inputs)) void warnOfUnreadSections(written, settings);
+  if (isInCode && upgrade !== undefined) {
+    void warn("upgrade: is set, so workers change all at once. Fix: remove it after the upgrade");
+  }
+}
+
 interface Completed {
   readonly args: HybridClusterArgs;
   readonly opts: pulumi.ComponentResourceOptions;
@@ -191,72 +285,32 @@ export function completeCluster(
   inputs: HybridClusterInputs,
   opts: pulumi.ComponentResourceOptions = {},
 ): Completed {
-  const { settings: written, secrets = {} } = inputs;
-  const settings = validatedSettings(written);
-  const isPlain = !isValidated(written);
+  // The checks, before any resource exists.
+  const settings = validatedSettings(inputs.settings);
+  const isEarlier = isOfEarlierRelease(inputs);
+  const nodeNames = settings.nodes.map((node) => node.name);
+  const withoutProvider = isEarlier ? [] : vendorsWithoutProvider(settings, opts);
+  const providerNames = withoutProvider.map(({ vendor }) => vendor);
   claimNames("cluster", [settings.cluster.name]);
-  claimNames(
-    "node",
-    settings.nodes.map((node) => node.name),
-  );
-  const given = [opts.provider ?? [], Object.values(opts.providers ?? {})].flat();
-  // A program of an earlier release can use Pulumi's default providers.
-  const isEarlier = !isPlain && inputs.auth !== undefined && inputs.secrets === undefined;
-  const missing = vendors
-    .filter(({ site }) => !isEarlier && hasAccountAt(settings, site))
-    .filter(
-      ({ vendor }) => !given.some((one) => (one as unknown as Packaged).getPackage() === vendor),
-    )
-    .filter(({ vendor }) => opts.parent?.getProvider(`${vendor}:index:Any`) === undefined);
-  claimNames(
-    "provider",
-    missing.map(({ vendor }) => vendor),
-  );
-  const tokens = secretsFrom(
-    { ...secrets, hcloudCsiToken: inputs.hcloudCsiToken ?? secrets.hcloudCsiToken },
-    [
-      ...missing.map(({ key }) => key),
-      ...(hasSite(settings, "vps") ? (["hcloudCsiToken"] as const) : []),
-    ],
-  );
+  claimNames("node", nodeNames);
+  claimNames("provider", providerNames);
+  const tokens = requiredTokens(inputs, settings, withoutProvider);
   const chart = inputs.gatewayApiChart ?? defaultChart();
   const upgrade = inputs.upgrade ?? parseHeldVersions(process.env[upgradeVariable]);
 
+  // The guards, for which the resources wait.
   void guardCluster(settings, upgrade, [name, `${name}-auth`]);
   void guardRun(guardAppData(settings));
-  // Validated settings have these sections, whether the owner wrote them or not.
-  const stated = isPlain ? written : { ...settings, vault: undefined, appBackups: undefined };
-  if (!isEarlier) void warnOfUnreadSections(stated, settings);
-  if (isPlain && upgrade !== undefined)
-    void warn("upgrade: is set, so workers change all at once. Fix: remove it after the upgrade");
+  warnOfArguments(inputs, settings, upgrade);
 
-  const providers = [...given, ...missing.map(({ site }) => providerAt(site, settings, tokens))];
-  // Not a child of the cluster: a recreated cluster needs the same keys.
-  const auth =
-    inputs.auth ??
-    new PersistentAuth(
-      `${name}-auth`,
-      {
-        talosVersion: generatorContract,
-        sealingCertificate: secretIfSet(secrets, "sealingCertificate") ?? "",
-        sealingPrivateKey: secretIfSet(secrets, "sealingPrivateKey") ?? "",
-        unsealKeyCount: settings.vault.unseal.keyNumber,
-        keyNumbers: settings.keyNumbers,
-      },
-      authOptions(opts),
-    );
+  // The resources beside the cluster.
+  const providers = withoutProvider.map(({ site }) => providerAt(site, settings, tokens));
+  const auth = inputs.auth ?? createDefaultAuth(name, settings, inputs.secrets ?? {}, opts);
+
   const { hcloudCsiToken } = tokens;
-  const { provider: _provider, ...others } = opts;
+  const helmValues = isEarlier ? undefined : settings.helmValues;
   return {
     args: { ...inputs, settings, auth, hcloudCsiToken, gatewayApiChart: chart, upgrade },
-    opts: componentOptions(
-      missing.length === 0 ? opts : { ...others, providers },
-      isEarlier ? undefined : settings.helmValues,
-    ),
+    opts: componentOptions(withProviders(opts, providers), helmValues),
   };
-}
-
-/** The SDK's types omit this method of a provider. */
-interface Packaged {
-  readonly getPackage: () => string;
 }

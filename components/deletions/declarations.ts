@@ -47,17 +47,22 @@ export function watchDeclarations(
   const [project, stack] = [pulumi.getProject(), pulumi.getStack()];
   const root = `urn:pulumi:${stack}::${project}::${resourceType.stack}::${project}-${stack}`;
 
-  const identify = (one: Declared, type: string, props: pulumi.Inputs, cluster: string): void => {
+  const identify = (
+    declaration: Declared,
+    type: string,
+    props: pulumi.Inputs,
+    cluster: string,
+  ): void => {
     const named = (type === resourceType.release ? props : props["metadata"]) as pulumi.Input<
       Named | undefined
     >;
     void mapInput(named, (known) =>
       mapInput(known?.name, (name) =>
         mapInput(known?.namespace, (namespace = "") => {
-          const key = keyOf(one.urn, name);
+          const key = keyOf(declaration.urn, name);
           if (!key) return;
-          one.identity = { key, namespace: namespace || "default", cluster };
-          identified.add(one.urn);
+          declaration.identity = { key, namespace: namespace || "default", cluster };
+          identified.add(declaration.urn);
         }),
       ),
     );
@@ -72,20 +77,20 @@ export function watchDeclarations(
     const parent = (above && urns.get(above)) ?? root;
     const urn = childUrn(parent, type, name);
     const key = keyOf(urn);
-    const one: Declared = { urn, parent, identity: key ? { key } : undefined };
+    const declaration: Declared = { urn, parent, identity: key ? { key } : undefined };
     if (key) identified.add(urn);
     urns.set(resource, urn);
-    declared.set(urn, one);
+    declared.set(urn, declaration);
     const follow = async (): Promise<void> => {
       const isDeployed = urn in (await deployedResources());
       const { __aliases: aliases = [], urn: registered } = internalsOf(resource);
-      if (isDeployed || aliases.length === 0) one.aliases = [];
-      else pulumi.all([...aliases]).apply((known) => (one.aliases = known));
-      await registered.promise().finally(() => (one.isRegistered = true));
+      if (isDeployed || aliases.length === 0) declaration.aliases = [];
+      else pulumi.all([...aliases]).apply((known) => (declaration.aliases = known));
+      await registered.promise().finally(() => (declaration.isRegistered = true));
     };
     // The SDK reports a failed registration.
     follow().catch(() => undefined);
-    return one;
+    return declaration;
   };
 
   const watchChildren =
@@ -101,9 +106,15 @@ export function watchDeclarations(
           ? alias
           : childUrn(parent, alias.type || type, alias.name || name),
       );
-      const one: Declared = { urn, parent, aliases, isRegistered: true, isOfProvider: true };
-      declared.set(urn, one);
-      if (custom) identify(one, type, props, cluster);
+      const declaration: Declared = {
+        urn,
+        parent,
+        aliases,
+        isRegistered: true,
+        isOfProvider: true,
+      };
+      declared.set(urn, declaration);
+      if (custom) identify(declaration, type, props, cluster);
       if (await mayRegister()) return undefined;
       throw new Error("the run is refused, and the other error has the reason");
     };
@@ -113,7 +124,7 @@ export function watchDeclarations(
     const { __transformations: all } = internalsOf(resource);
     if (all.at(-1) !== watch) return void all.push(watch);
     if (typeof opts.urn === "string") return void urns.set(resource, opts.urn);
-    const one = declare(resource, type, name, opts.parent);
+    const declaration = declare(resource, type, name, opts.parent);
     const cluster = type.startsWith("kubernetes:") ? ClusterProvider.clusterOf(opts) : undefined;
     if (cluster === undefined || opts.id) return undefined;
     if (providerComponents.test(type))
@@ -121,7 +132,7 @@ export function watchDeclarations(
         props,
         opts: { ...opts, transforms: [...(opts.transforms ?? []), watchChildren(cluster)] },
       };
-    identify(one, type, props, cluster);
+    identify(declaration, type, props, cluster);
     return undefined;
   };
 

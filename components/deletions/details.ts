@@ -19,9 +19,9 @@ function assumedResources(state: JsonObject): readonly Deployed[] {
 /** Asks the CLI and reads its command line. @param state type and outputs of each resource, by URN */
 export function detailsOf(state: JsonObject): Details {
   const all = (exportedResources() as readonly Deployed[] | undefined) ?? assumedResources(state);
-  const current = all.filter((one) => !("delete" in one));
+  const current = all.filter((resource) => !("delete" in resource));
   return {
     ...scopeOf(engineArguments(), process.env, all),
-    resources: new Map(current.map((one) => [one.urn, one])),
+    resources: new Map(current.map((resource) => [resource.urn, resource])),
   };
 }

@@ -27,12 +27,12 @@ export function engineArguments(pid = String(process.ppid)): readonly string[] {
     };
     const engines = (active?.() ?? [])
       .map(({ spawnargs = [] }) => spawnargs)
-      .filter((args) => args.some((one) => one.startsWith("--client=")))
+      .filter((args) => args.some((argument) => argument.startsWith("--client=")))
       .filter((args) => args[args.indexOf("--stack") + 1]?.split("/").at(-1) === pulumi.getStack());
     return engines.length === 1 ? engines.flat() : [];
   }
   const [parent, ...args] = processOf(pid);
-  if (args.some((one) => /(^|\/)pulumi-language-/.test(one)))
+  if (args.some((argument) => /(^|\/)pulumi-language-/.test(argument)))
     return processOf(parent ?? "0").slice(1);
   return Number(parent) > 0 ? engineArguments(parent) : [];
 }
@@ -52,7 +52,7 @@ const options = {
 function matcherOf(globs: readonly unknown[]): RegExp {
   const escaped = (part: string): string => ({ "**": ".*", "*": "[^:]*" })[part] ?? `\\${part}`;
   return new RegExp(
-    `^(${globs.map((one) => String(one).replaceAll(/\*\*|\W/g, escaped)).join("|")})$`,
+    `^(${globs.map((glob) => String(glob).replaceAll(/\*\*|\W/g, escaped)).join("|")})$`,
   );
 }
 
@@ -64,7 +64,7 @@ export function scopeOf(
 ): Scope {
   const ofVariables = Object.entries(env).flatMap(([key, value = ""]) => {
     const option = /^PULUMI_OPTION_(.+)/.exec(key)?.[1]?.toLowerCase().replaceAll("_", "-");
-    return option && value ? value.split(",").map((one) => `--${option}=${one}`) : [];
+    return option && value ? value.split(",").map((item) => `--${option}=${item}`) : [];
   });
   const { values, positionals } = parseArgs({
     args: [...ofVariables, ...given],
@@ -72,8 +72,8 @@ export function scopeOf(
     strict: false,
   });
   const isSet = (option: string): boolean => /^(true|1)$/i.test(String(values[option]));
-  const command = positionals.find((one) =>
-    /^(up|update|pre|preview|destroy|down|dn|refresh)$/.test(one),
+  const command = positionals.find((word) =>
+    /^(up|update|pre|preview|destroy|down|dn|refresh)$/.test(word),
   );
   const targets = [values.target ?? [], values["target-replace"] ?? []].flat();
   const [target, exclude] = [matcherOf(targets), matcherOf([values.exclude ?? []].flat())];
@@ -83,19 +83,20 @@ export function scopeOf(
     provider = "",
   }: Deployed): readonly string[] => [parent, urnOfProvider(provider), ...dependencies];
   const [targeted, excluded] = [new Set<string>(), new Set<string>()];
-  for (const one of resources) {
-    const follows = isSet("target-dependents") && needsOf(one).some((urn) => targeted.has(urn));
-    if (targets.length === 0 || target.test(one.urn) || follows) targeted.add(one.urn);
+  for (const resource of resources) {
+    const follows =
+      isSet("target-dependents") && needsOf(resource).some((urn) => targeted.has(urn));
+    if (targets.length === 0 || target.test(resource.urn) || follows) targeted.add(resource.urn);
   }
-  for (const one of resources.toReversed()) {
-    if (exclude.test(one.urn) || excluded.has(one.urn))
-      for (const urn of [one.urn, ...needsOf(one)]) excluded.add(urn);
+  for (const resource of resources.toReversed()) {
+    if (exclude.test(resource.urn) || excluded.has(resource.urn))
+      for (const urn of [resource.urn, ...needsOf(resource)]) excluded.add(urn);
   }
   // With dependents, an exclusion spreads through the stack resource to all others.
   const isUpdate =
     /^(up|pre)/.test(command ?? "up") && !(isSet("exclude-dependents") && excluded.size > 0);
   // An unfinished replacement has deleted it. The engine only forgets it, also if it is protected.
-  for (const one of resources) if (one.pendingReplacement) targeted.delete(one.urn);
+  for (const resource of resources) if (resource.pendingReplacement) targeted.delete(resource.urn);
   return {
     deletes: (urn) => isUpdate && targeted.has(urn) && !excluded.has(urn),
     // A preview does not save its refresh, which can drop a protected resource.

@@ -97,7 +97,7 @@ export class Comparison {
 
   #holdersOf({ key, namespace }: Identity): readonly string[] {
     return (namespace ? ["", namespace] : [""]).flatMap(
-      (one) => this.#holders.get(`${one}/${key}`) ?? [],
+      (place) => this.#holders.get(`${place}/${key}`) ?? [],
     );
   }
 
@@ -108,30 +108,33 @@ export class Comparison {
     const above = outer ? this.#formerUrn(outer) : parent;
     if (aliases === undefined || above === undefined) return undefined;
     const [prefix, old] = [nameOfUrn(parent), above || parent];
-    const inherited = (old === parent ? [] : [urn, ...aliases]).flatMap((one) => {
-      const name = nameOfUrn(one);
+    const inherited = (old === parent ? [] : [urn, ...aliases]).flatMap((candidate) => {
+      const name = nameOfUrn(candidate);
       const renamed = name.startsWith(prefix) ? nameOfUrn(old) + name.slice(prefix.length) : name;
-      return [...(one === urn ? [] : [name]), renamed].map((each) =>
-        childUrn(old, typeOfUrn(one), each),
+      return [...(candidate === urn ? [] : [name]), renamed].map((formerName) =>
+        childUrn(old, typeOfUrn(candidate), formerName),
       );
     });
-    return [...aliases, ...inherited].find((one) => one in this.state) ?? "";
+    return [...aliases, ...inherited].find((candidate) => candidate in this.state) ?? "";
   }
 
   #successors(): SuccessorOf {
     let all: ReadonlyMap<string | undefined, Declared> | undefined;
     return (old) =>
       this.declared.get(old) ??
-      (all ??= new Map([...this.declared.values()].map((one) => [this.#formerUrn(one), one]))).get(
-        old,
-      );
+      (all ??= new Map(
+        [...this.declared.values()].map((declaration) => [
+          this.#formerUrn(declaration),
+          declaration,
+        ]),
+      )).get(old);
   }
 
   /** A resource of the state and its parents, the outermost first. */
   #lineage(urn: string): readonly string[] {
-    const isParent = (one: string): boolean =>
-      childUrn(one, typeOfUrn(urn), nameOfUrn(urn)) === urn &&
-      nameOfUrn(urn).startsWith(nameOfUrn(one));
+    const isParent = (candidate: string): boolean =>
+      childUrn(candidate, typeOfUrn(urn), nameOfUrn(urn)) === urn &&
+      nameOfUrn(urn).startsWith(nameOfUrn(candidate));
     if (!typesOfUrn(urn).includes("$")) return [urn];
     const parent =
       this.details().resources.get(urn)?.parent ?? Object.keys(this.state).find(isParent);
@@ -152,25 +155,25 @@ export class Comparison {
 
   /** Names the outermost resource that needs the alias, because its children inherit it. */
   #renameError(
-    one: Declared,
+    declaration: Declared,
     old: string,
     successorOf: SuccessorOf,
     isNew: boolean,
   ): readonly [string, string] {
-    if (successorOf(old) || this.#formerUrn(one)) {
+    if (successorOf(old) || this.#formerUrn(declaration)) {
       const fix =
         successorOf(old) || isNew
           ? "give each object the resource name that it was deployed with"
           : `deploy '${nameOfUrn(old)}' once more with 'retainOnDelete: true', or run: pulumi state delete '${old}'`;
       return [
         old,
-        `${labelOf(old)}: this run would delete its object, which the program declares as '${nameOfUrn(one.urn)}'. Fix: ${fix}`,
+        `${labelOf(old)}: this run would delete its object, which the program declares as '${nameOfUrn(declaration.urn)}'. Fix: ${fix}`,
       ];
     }
     const missing = this.#lineage(old).filter((urn) => !successorOf(urn));
-    let [from, to] = [old, one];
+    let [from, to] = [old, declaration];
     for (
-      let above = this.declared.get(one.parent);
+      let above = this.declared.get(declaration.parent);
       above;
       above = this.declared.get(above.parent)
     ) {
@@ -192,7 +195,8 @@ export class Comparison {
         ? `{ name: ${JSON.stringify(nameOfUrn(from))} }`
         : JSON.stringify(from);
     // The provider registers its component before the objects, and answers after them.
-    const isInState = to !== one && (to.isRegistered === true || isProviderComponent(to.urn));
+    const isInState =
+      to !== declaration && (to.isRegistered === true || isProviderComponent(to.urn));
     // The engine ignores the alias of a URN that the state has.
     const first = isInState
       ? "unless this was a preview, undo the edit and deploy once. Then "
@@ -218,10 +222,10 @@ export class Comparison {
     const successorOf = this.#successors();
     const errors = new Map<string, string>();
     for (const urn of undecided) {
-      const one = this.declared.get(urn);
-      const former = one && this.#formerUrn(one);
-      if (one?.identity === undefined || former === undefined) continue;
-      const holders = this.#holdersOf(one.identity);
+      const declaration = this.declared.get(urn);
+      const former = declaration && this.#formerUrn(declaration);
+      if (declaration?.identity === undefined || former === undefined) continue;
+      const holders = this.#holdersOf(declaration.identity);
       const others = holders.filter((old) => old !== former);
       const isNew = !holders.includes(former);
       // If the state already has both URNs, nothing is gained by a refusal before the end.
@@ -231,8 +235,8 @@ export class Comparison {
         const stays = next
           ? !next.identity || this.#holdersOf(next.identity).includes(old)
           : canWait;
-        if (!stays && this.#isLost(old, one.identity, isNew))
-          errors.set(...this.#renameError(one, old, successorOf, isNew));
+        if (!stays && this.#isLost(old, declaration.identity, isNew))
+          errors.set(...this.#renameError(declaration, old, successorOf, isNew));
       }
       if (others.every((old) => successorOf(old)?.identity)) undecided.delete(urn);
     }
@@ -257,7 +261,8 @@ export class Comparison {
     const groups = new Map<string, readonly string[]>();
     for (const { urn } of missing.filter(({ protect }) => protect && this.details().protects)) {
       const top =
-        this.#lineage(urn).find((above) => missing.some((one) => one.urn === above)) ?? urn;
+        this.#lineage(urn).find((above) => missing.some((resource) => resource.urn === above)) ??
+        urn;
       groups.set(top, [...(groups.get(top) ?? []), urn]);
     }
     return [...groups].map(

@@ -68,7 +68,7 @@ function startGuard(monitor: Monitor): void {
     },
   );
   const checkRenames = (): Promise<void> =>
-    (next ??= check((one) => one.renames(false, undecided)));
+    (next ??= check((comparison) => comparison.renames(false, undecided)));
 
   const [register, signal] = [
     monitor.registerResource.bind(monitor),

@@ -222,7 +222,7 @@ export function createGaleraDatabase(
       spec: {
         clusterIP: galeraLocalAddress(settings.network.serviceCidr),
         selector: galeraLabels,
-        ports: [{ name: "mariadb", port: 3_306, targetPort: 3_306 }],
+        ports: [{ name: "mariadb", port: 3306, targetPort: 3306 }],
         // Only the Galera pod on the client's node, so name servers work while the other nodes are down.
         internalTrafficPolicy: "Local",
         // A Galera node without quorum is not ready, but still answers reads.

@@ -28,7 +28,7 @@ function databaseResources({ databaseMemoryMiB }: Settings["dns"]): ContainerRes
 }
 
 /** Port of the agent's probe endpoints in each Galera pod. */
-const agentProbePort = 5_566;
+const agentProbePort = 5566;
 
 /** A probe makes two calls of up to one second each. The operator's default timeout is one second. */
 const probe = (periodSeconds: number, failureThreshold: number): Probe => ({

@@ -45,9 +45,9 @@ export const pdnsLabels = (role: NameServerRole): Record<string, string> => ({
   "app.kubernetes.io/component": role,
 });
 export const apiName = "pdns-api";
-export const apiPort = 8_081;
+export const apiPort = 8081;
 /** DNS port inside the pod. Its Service has port 53. */
-export const dnsPort = 5_353;
+export const dnsPort = 5353;
 export const apiUrl = `http://${apiName}.${dnsNamespace}.svc.cluster.local:${String(apiPort)}`;
 
 /** Index in the part of the service network that Kubernetes reserves for static addresses. */

@@ -57,9 +57,9 @@ export const networkPolicies: Readonly<Record<string, Spec>> = {
     },
   ]),
   galera: ingress(galeraLabels, [
-    { from: [pods(databaseClientLabel)], ports: tcp(3_306) },
+    { from: [pods(databaseClientLabel)], ports: tcp(3306) },
     // Between Galera nodes: SQL, replication, incremental and full state transfers, and the agents' API.
-    { from: [pods(galeraLabels)], ports: tcp(3_306, 4_567, 4_568, 4_444, 5_555) },
-    { from: [chartPods(charts.mariaDbOperator)], ports: tcp(3_306, 5_555, 5_566) },
+    { from: [pods(galeraLabels)], ports: tcp(3306, 4567, 4568, 4444, 5555) },
+    { from: [chartPods(charts.mariaDbOperator)], ports: tcp(3306, 5555, 5566) },
   ]),
 };

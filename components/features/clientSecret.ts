@@ -8,7 +8,7 @@ export function clientSecretIn(
   namespace: string,
   { secret: { name, key } }: CoreLogin,
 ): pulumi.Output<string> {
-  const found = shared.find((one) => one.namespace === namespace && one.name === name);
+  const found = shared.find((secret) => secret.namespace === namespace && secret.name === name);
   const value = found?.stringData[key];
   if (value !== undefined) return pulumi.secret(value);
   throw new pulumi.RunError(

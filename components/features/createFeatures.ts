@@ -66,7 +66,11 @@ function createFeature(
     { feature, component, settings, secrets: secrets.features ?? {}, seed, keys, offered },
     {
       ...opts,
-      dependsOn: [...opts.dependsOn, ...needed.flatMap((other) => other.neededBy()), ...owners],
+      dependsOn: [
+        ...opts.dependsOn,
+        ...needed.flatMap((neededFeature) => neededFeature.neededBy()),
+        ...owners,
+      ],
     },
   );
 }
@@ -96,7 +100,7 @@ export function createFeatures(
   const created = new Map<string, FeatureResources>();
   for (const feature of args.settings.features ?? []) {
     const { key, needs = [] } = feature;
-    const needed = needs.flatMap((other) => created.get(other) ?? []);
+    const needed = needs.flatMap((neededKey) => created.get(neededKey) ?? []);
     created.set(key, first.get(key) ?? createFeature(feature, needed, args, afterFirst));
   }
   const outputs = [...created]

@@ -119,7 +119,7 @@ export class FeatureResources extends pulumi.ComponentResource {
       sharedSecrets = [],
       podAnnotations,
     } = component?.(context) ?? {};
-    const created = (plan.secrets ?? []).map((one) => createPlannedSecret(one, context));
+    const created = (plan.secrets ?? []).map((secret) => createPlannedSecret(secret, context));
     for (const { stringData, ...metadata } of offered) {
       if (!plan.namespaces?.includes(metadata.namespace)) continue;
       const id = `${name}-${qualifiedName(metadata)}`;
@@ -142,7 +142,9 @@ export class FeatureResources extends pulumi.ComponentResource {
       const overrides = settings.helmValues[chart.name];
       append(release, ...awaitRollouts(name, { release, chart, values, overrides }, child()));
     }
-    createInOrder(plan.objects?.map((one) => annotated(one, podAnnotations?.[one.metadata.name])));
+    createInOrder(
+      plan.objects?.map((object) => annotated(object, podAnnotations?.[object.metadata.name])),
+    );
     createInOrder(plan.routes?.map((route) => routeObject(route, settings)));
 
     this.neededBy = (app) =>

@@ -81,7 +81,7 @@ export function listenerFor(
 ): string {
   if (!terminatesTls(gateway)) return httpListener;
   const wildcard = `*.${hostname.slice(hostname.indexOf(".") + 1)}`;
-  const found = [hostname, wildcard].find((one) => hostnames.includes(one));
+  const found = [hostname, wildcard].find((name) => hostnames.includes(name));
   if (found === undefined)
     throw new RangeError(
       `hybrid:gateway.hostnames: no entry matches '${hostname}'. Fix: add it to the list`,

@@ -74,7 +74,11 @@ function isSkippedByHelm(workload: ChartWorkload, values: ChartValues): boolean 
   if (kind !== "Deployment" || strategy === undefined || replicas === undefined) return false;
   const at = (path: string): unknown => valueAt(values, ...path.split("."));
   const isScaled = at(replicas.path.replace(/\w+$/, "autoscaling.enabled")) === true;
-  if (isScaled || !enabledBy.every((one) => (at(one.path) ?? one.default) === true)) return false;
+  if (
+    isScaled ||
+    !enabledBy.every((condition) => (at(condition.path) ?? condition.default) === true)
+  )
+    return false;
   const count = Number(at(replicas.path) ?? replicas.default);
   const limit = toText(at(`${strategy}.rollingUpdate.maxUnavailable`) ?? 0);
   return Number.parseInt(limit) >= (limit.endsWith("%") ? 100 : count);

@@ -19,7 +19,7 @@ export const withHelmValues =
   ({ type, props, opts }) => {
     const release = props as Partial<k8s.helm.v3.ReleaseArgs>;
     const chart = installed.find(
-      (one) => one.release === release.name && one.namespace === release.namespace,
+      (entry) => entry.release === release.name && entry.namespace === release.namespace,
     );
     const overrides = chart && helmValues[chart.name];
     if (type !== "kubernetes:helm.sh/v3:Release" || !chart || overrides === undefined)

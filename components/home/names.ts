@@ -2,12 +2,12 @@ import { homeNamespace } from "../../config/model/network/homeAccess";
 
 export const proxyName = "home-proxy";
 /** Port of the container. Clients use 443. */
-export const proxyPort = 8_443;
+export const proxyPort = 8443;
 /** Port of the container for clients of the tunnel. The address of no node leads to it. */
-export const proxyTunnelPort = 8_444;
+export const proxyTunnelPort = 8444;
 export const resolverName = "home-resolver";
 /** Port of the container. Clients use 53. */
-export const resolverPort = 5_353;
+export const resolverPort = 5353;
 
 /** Label of the namespace of an application with `access: home`. */
 export const homeAccessLabel = { key: "hybrid.cluster/access", value: "home" } as const;

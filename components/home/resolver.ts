@@ -16,7 +16,7 @@ import { homePods, resolverName, resolverPort } from "./names";
  */
 
 const clusterDomain = "cluster.local";
-const readyPort = 8_181;
+const readyPort = 8181;
 const protocols = ["UDP", "TCP"] as const;
 const directory = "/etc/coredns";
 

@@ -16,12 +16,12 @@ export const defaultKeyNames = { client: "default", admin: "operator" } as const
 /** Secret, and Vault entry of the same name, with the OIDC credentials of oauth2-proxy. */
 export const oauth2Secret = "inference-oauth2";
 
-export const proxyPort = 8_080;
-export const metricsPort = 9_113;
+export const proxyPort = 8080;
+export const metricsPort = 9113;
 /** Port of oauth2-proxy, only inside the pod. */
-export const oauth2Port = 4_180;
+export const oauth2Port = 4180;
 /** Port of the model server, only inside the pod. */
-export const modelServerPort = 11_434;
+export const modelServerPort = 11434;
 
 /** PersistentVolumeClaim with the models. */
 export const modelsClaim = "inference-models";

@@ -69,7 +69,7 @@ class LastingSecrets {
       ofKept: "result" | "bcryptHash",
       otherwise: () => pulumi.Output<string>,
     ): pulumi.Output<string> =>
-      pulumi.secret(pulumi.output(kept.then((one) => one?.[ofKept] ?? otherwise())));
+      pulumi.secret(pulumi.output(kept.then((keptValues) => keptValues?.[ofKept] ?? otherwise())));
     return {
       value: either("result", derived),
       bcryptHash: () => either("bcryptHash", () => derived().apply(hashOf)),

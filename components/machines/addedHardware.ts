@@ -49,9 +49,9 @@ async function deployedDevices(vm: Vm, key: string): Promise<readonly Json[]> {
   if (replacedNode() === vm.name) return [];
   const [, resource] =
     Object.entries(await deployedResources()).find(
-      ([urn, one]) =>
+      ([urn, resource]) =>
         urn.endsWith(`${resourceType.homeVm}::${vm.name}`) &&
-        valueAt(one, "outputs", "vmId") === vm.vmId,
+        valueAt(resource, "outputs", "vmId") === vm.vmId,
     ) ?? [];
   const devices = valueAt(resource, "outputs", key);
   return isList(devices) ? devices : [];
@@ -101,11 +101,11 @@ export async function withAddedPciDevices(vm: Vm, gpu: JsonObject): Promise<PciD
   const own = deployed.find((device) => textAt(device, "mapping") === gpu["mapping"]);
   const added = deployed
     .filter((device) => device !== own)
-    .map((one) => ({ ...asInput(one), device: textAt(one, "device") }));
+    .map((device) => ({ ...asInput(device), device: textAt(device, "device") }));
   let slot = own === undefined ? 0 : slotOf(own);
   while (added.map(slotOf).includes(slot)) slot += 1;
   return [{ device: `hostpci${slot}`, ...gpu }, ...added].toSorted(
-    (one, other) => slotOf(one) - slotOf(other),
+    (left, right) => slotOf(left) - slotOf(right),
   );
 }
 
@@ -117,9 +117,9 @@ export const rejectRemovedHardware = (name: string, gpuMapping?: string): pulumi
   resourceHook(`${name}-added-hardware`, ({ oldOutputs, newInputs }) => {
     const addedSlots = (vm: unknown, kind: string): readonly unknown[] => {
       const devices = valueAt(vm as Json, kind);
-      return (isList(devices) ? devices : []).flatMap((one, index): unknown[] => {
-        if (kind === "networkDevices") return index === 0 || isEmptySlot(one) ? [] : [index];
-        return textAt(one, "mapping") === gpuMapping ? [] : [textAt(one, "device")];
+      return (isList(devices) ? devices : []).flatMap((device, index): unknown[] => {
+        if (kind === "networkDevices") return index === 0 || isEmptySlot(device) ? [] : [index];
+        return textAt(device, "mapping") === gpuMapping ? [] : [textAt(device, "device")];
       });
     };
     const kinds = ["networkDevices", ...(gpuMapping === undefined ? [] : ["hostpcis"])];

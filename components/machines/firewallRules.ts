@@ -49,9 +49,9 @@ export function firewallRules(
     description,
   });
   return [
-    inbound("udp", 51_820, anyAddress, "KubeSpan"),
-    inbound("tcp", 6_443, kubernetesClients, "Kubernetes API, administrators"),
-    inbound("tcp", 50_000, adminCidrs, "Talos API, administrators"),
+    inbound("udp", 51820, anyAddress, "KubeSpan"),
+    inbound("tcp", 6443, kubernetesClients, "Kubernetes API, administrators"),
+    inbound("tcp", 50000, adminCidrs, "Talos API, administrators"),
     ...network.publishedPorts.map((entry) =>
       inbound(entry.protocol, rangeText(entry), anyAddress, entry.description),
     ),

@@ -39,7 +39,7 @@ function warningsOfVm(
   { vmId, nodeName, status }: ListedVm,
   { proxmoxNode, stack, ha = false, entries = [] }: VmContext,
 ): readonly string[] {
-  const entry = entries.filter((one) => one.site === "home").find((one) => one.name === name);
+  const entry = entries.filter((node) => node.site === "home").find((node) => node.name === name);
   const wanted = entry?.host ?? proxmoxNode;
   const refresh = nodeName === recorded ? undefined : refreshCommand(name, stack);
   if (refresh !== undefined) reportFact({ movedVm: name });

@@ -83,6 +83,66 @@ function firewallAndGroup(
   return { firewallId: firewall.id.apply(Number), placementGroupId: group.id.apply(Number) };
 }
 
+/** The machine config of a role, before the patches of a node. */
+function generateConfiguration(
+  machineType: Role,
+  cluster: Settings["cluster"],
+  machineSecrets: PersistentAuth["machineSecrets"],
+  opts: pulumi.InvokeOptions,
+): pulumi.Output<string> {
+  return talos.machine.getConfigurationOutput(
+    {
+      clusterName: cluster.name,
+      // The documents of each node replace the endpoint.
+      clusterEndpoint: kubePrismUrl,
+      machineType,
+      machineSecrets,
+      talosVersion: generatorContract,
+      kubernetesVersion: cluster.kubernetesVersion,
+      docs: false,
+      examples: false,
+    },
+    opts,
+  ).machineConfiguration;
+}
+
+interface BootstrapArgs {
+  /** The first control plane, and its settings. */
+  readonly first: TalosNode;
+  readonly node: NodeSettings;
+  readonly clientConfiguration: PersistentAuth["clientConfiguration"];
+  /** Those of the gate. */
+  readonly hooks: pulumi.ResourceHookBinding;
+}
+
+/** Starts etcd on the first control plane. */
+function bootstrapCluster(
+  name: string,
+  { first, node, clientConfiguration, hooks }: BootstrapArgs,
+  parent: pulumi.Resource,
+): talos.machine.Bootstrap {
+  const target = { node, address: first.address, clientConfiguration };
+  const bootstrap = new talos.machine.Bootstrap(
+    name,
+    { node: first.address, endpoint: first.address, clientConfiguration },
+    {
+      parent,
+      dependsOn: [first.configuration],
+      hooks: talosWaitHooks(name, "bootstrap", target, hooks),
+      // A cluster is bootstrapped once. A second bootstrap fails after ten minutes.
+      protect: true,
+      ignoreChanges: ["node", "endpoint", "clientConfiguration"],
+    },
+  );
+  // Unused, but existing states contain it, and an update would delete it from them.
+  new talos.cluster.Kubeconfig(
+    name,
+    { node: first.address, endpoint: first.address, clientConfiguration },
+    { parent, dependsOn: [bootstrap], hooks: talosWaitHooks(name, "kubeconfig", target) },
+  );
+  return bootstrap;
+}
+
 /**
  * Creates the machines and configures them in this order: the first control plane, the bootstrap, the
  * other control planes one by one, the workers. Each control plane waits until the gate of the
@@ -101,24 +161,9 @@ export function clusterMembers(
   let hetzner: ReturnType<typeof firewallAndGroup> | undefined;
   const images = bootImages(name, settings, child);
 
-  const generateConfiguration = (machineType: Role): pulumi.Output<string> =>
-    talos.machine.getConfigurationOutput(
-      {
-        clusterName: cluster.name,
-        // The documents of each node replace the endpoint.
-        clusterEndpoint: kubePrismUrl,
-        machineType,
-        machineSecrets,
-        talosVersion: generatorContract,
-        kubernetesVersion: cluster.kubernetesVersion,
-        docs: false,
-        examples: false,
-      },
-      child,
-    ).machineConfiguration;
   const configurations: Readonly<Record<Role, pulumi.Output<string>>> = {
-    controlplane: generateConfiguration("controlplane"),
-    worker: generateConfiguration("worker"),
+    controlplane: generateConfiguration("controlplane", cluster, machineSecrets, child),
+    worker: generateConfiguration("worker", cluster, machineSecrets, child),
   };
 
   const gate = new GateHooks(name, {
@@ -184,25 +229,12 @@ export function clusterMembers(
     );
   }
   const first = createControlPlane(firstNode, { machineDependsOn: [], configurationDependsOn: [] });
-  const target = { node: firstNode, address: first.address, clientConfiguration };
-  const bootstrap = new talos.machine.Bootstrap(
+  const bootstrap = bootstrapCluster(
     name,
-    { node: first.address, endpoint: first.address, clientConfiguration },
-    {
-      ...child,
-      dependsOn: [first.configuration],
-      hooks: talosWaitHooks(name, "bootstrap", target, gate.bootstrap(firstNode.name)),
-      // A cluster is bootstrapped once. A second bootstrap fails after ten minutes.
-      protect: true,
-      ignoreChanges: ["node", "endpoint", "clientConfiguration"],
-    },
+    { node: firstNode, first, clientConfiguration, hooks: gate.bootstrap(firstNode.name) },
+    parent,
   );
-  // Unused, but existing states contain it, and an update would delete it from them.
-  new talos.cluster.Kubeconfig(
-    name,
-    { node: first.address, endpoint: first.address, clientConfiguration },
-    { ...child, dependsOn: [bootstrap], hooks: talosWaitHooks(name, "kubeconfig", target) },
-  );
+
   const controlPlanes: [TalosNode, ...TalosNode[]] = [first];
   for (const node of laterNodes) {
     const configured = controlPlanes.map(({ configuration }) => configuration);
@@ -215,6 +247,7 @@ export function clusterMembers(
       }),
     );
   }
+
   const joined = controlPlanes.map(({ configuration }) => configuration);
   const workerArgs: MembersWithWorkers["workerArgs"] = (node, address) =>
     argsOf(
@@ -238,9 +271,10 @@ export function clusterMembers(
       const worker: TalosNode = create(workerArgs(node, () => worker.address));
       return worker;
     });
+
   const order = settings.nodes.map((node) => node.name);
   const nodes = [...controlPlanes, ...workers].toSorted(
-    (one, other) => order.indexOf(one.hostname) - order.indexOf(other.hostname),
+    (left, right) => order.indexOf(left.hostname) - order.indexOf(right.hostname),
   );
   // The parent has no URN in a refused run.
   parent.urn.apply(() => reportMachineStatus(settings, parent));

@@ -49,7 +49,7 @@ function isSame(ours: unknown, theirs: unknown): boolean {
 /** The effect of a value that takes the place of ours. */
 export function replacement(ours: unknown, theirs: unknown): string | undefined {
   if (Array.isArray(ours) && Array.isArray(theirs))
-    return lossOf(ours.filter((item) => !theirs.some((other) => isSame(item, other))));
+    return lossOf(ours.filter((item) => !theirs.some((theirItem) => isSame(item, theirItem))));
   return isSame(ours, theirs) ? undefined : `replaces ${shown(ours)}`;
 }
 

@@ -118,9 +118,9 @@ export function reportTalosOverrides(
     const before = patchesOf(deployed.get(node.name) ?? {}) as readonly ChartValues[];
     const isNew = ({ patch, path }: PatchedValue): boolean =>
       !before.some(
-        (other) =>
-          identityOf(other) === identityOf(patch) &&
-          isDeepStrictEqual(valueAt(other, ...path), valueAt(patch, ...path)),
+        (earlier) =>
+          identityOf(earlier) === identityOf(patch) &&
+          isDeepStrictEqual(valueAt(earlier, ...path), valueAt(patch, ...path)),
       );
     return changed.filter(isNew).map(({ line }) => line);
   });

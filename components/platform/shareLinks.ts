@@ -79,7 +79,7 @@ export function shareLinker(
 /** The shares that get another disk or machine. @param resources type and outputs of each resource of the state */
 export const movedShareWarnings = (resources: JsonObject, exports: Exports): readonly string[] =>
   machineSharesOf(exports).flatMap((share) => {
-    const objects = Object.values(resources).map((one) => objectAt(one, "outputs"));
+    const objects = Object.values(resources).map((resource) => objectAt(resource, "outputs"));
     const before = placeIn(objects, share) ?? share;
     return sharedClaimName(before) === sharedClaimName(share)
       ? []

@@ -67,8 +67,8 @@ export function withAppsInCode<Given extends Pick<Settings, "apps" | "gateway">>
   settings: Given,
 ): Given {
   const { apps, resolved } = declarationsOf(settings);
-  const all = [...resolvedAppsOf(settings), ...resolved].map((one, index) => ({
-    ...one,
+  const all = [...resolvedAppsOf(settings), ...resolved].map((resolvedApp, index) => ({
+    ...resolvedApp,
     path: `apps[${index}]`,
   }));
   return withResolvedApps({ ...settings, apps: [...settings.apps, ...apps] }, all);

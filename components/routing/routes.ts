@@ -39,7 +39,7 @@ export async function allRoutes(settings: RouteSettings): Promise<readonly Route
   // Other host names of features, and routes that the program does not create. A wildcard also covers hosts elsewhere.
   const others = [
     ...settings.gateway.hostnames,
-    ...featureHostnames(settings).map((one) => one.hostname),
+    ...featureHostnames(settings).map((feature) => feature.hostname),
   ].filter((name) => !name.startsWith("*.") && routesFor([name], routes).length === 0);
   routes.push({ hostnames: others, namespace: "", pods: undefined });
   const key = ({ namespace, hostnames, pods }: Route): string =>

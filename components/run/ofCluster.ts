@@ -14,10 +14,10 @@ export const clusterCount = (): number => clusters().length;
 function clusterOf({ cluster, gateway, nodes }: Known): Known {
   const all = clusters();
   const own = { ...(cluster && { cluster }), ...(gateway && { gateway }), ...(nodes && { nodes }) };
-  const matches = all.filter((one) =>
+  const matches = all.filter((known) =>
     cluster === undefined
-      ? all.length === 1 || isDeepStrictEqual(one, { ...one, ...own })
-      : (one.cluster ?? cluster).name === cluster.name,
+      ? all.length === 1 || isDeepStrictEqual(known, { ...known, ...own })
+      : (known.cluster ?? cluster).name === cluster.name,
   );
   if (cluster === undefined && all.length > 1 && matches.length !== 1) {
     throw new RunError(

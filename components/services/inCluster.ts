@@ -37,7 +37,7 @@ function asSecrets(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(asSecrets);
   if (pulumi.Output.isInstance(value)) return value;
   if (!isPlainObject(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, asSecrets(one)]));
+  return Object.fromEntries(Object.entries(value).map(([key, member]) => [key, asSecrets(member)]));
 }
 
 /** The keys of the bucket, if a component has one. */
@@ -75,29 +75,36 @@ export const joinCluster = <
   opts: pulumi.ComponentResourceOptions | undefined,
 ): readonly [Args, pulumi.ComponentResourceOptions] =>
   orRefuse(() => {
-    let args: Args;
-    let own: pulumi.ComponentResourceOptions;
-    if ("cluster" in inputs) {
-      const { cluster } = inputs;
-      const expanded = expand(inputs);
-      args = {
-        ...expanded,
-        dependsOn: [...cluster.platform, ...(expanded.dependsOn ?? []), ...dependenciesOf(inputs)],
-      };
-      own = componentOptions(
-        { provider: cluster.kubernetes, ...opts },
-        cluster.settings.helmValues,
-      );
-    } else {
-      const entries = Object.entries<unknown>(inputs).map(([key, value]) => [
-        key,
-        secretArguments.includes(key as SecretArgument) ? asSecrets(value) : value,
-      ]);
-      [args, own] = [Object.fromEntries(entries) as Args, componentOptions(opts)];
-    }
+    const [args, completeOpts] =
+      "cluster" in inputs
+        ? fromCluster(inputs, expand(inputs), opts)
+        : [withSecrets<Args>(inputs), componentOptions(opts)];
     const judged = section?.(args) ?? {};
     throwProblems(lateValues(judged, ["settings"]));
     throwProblems(copyProblems(args.settings, false));
     guardSection({ type, name }, args.settings, judged);
-    return [args, own];
+    return [args, completeOpts];
   });
+
+/** Adds the cluster's platform to the dependencies, and its provider and its `helmValues` to the options. */
+function fromCluster<Args extends Dependencies>(
+  inputs: InCluster,
+  expanded: Args,
+  opts: pulumi.ComponentResourceOptions | undefined,
+): readonly [Args, pulumi.ComponentResourceOptions] {
+  const { platform, kubernetes, settings } = inputs.cluster;
+  const dependsOn = [...platform, ...(expanded.dependsOn ?? []), ...dependenciesOf(inputs)];
+  return [
+    { ...expanded, dependsOn },
+    componentOptions({ provider: kubernetes, ...opts }, settings.helmValues),
+  ];
+}
+
+/** Turns the plain texts and promises among the secret arguments into secret Outputs. */
+function withSecrets<Args>(inputs: WithInputs<Args>): Args {
+  const entries = Object.entries<unknown>(inputs).map(([key, value]) => [
+    key,
+    secretArguments.includes(key as SecretArgument) ? asSecrets(value) : value,
+  ]);
+  return Object.fromEntries(entries) as Args;
+}

@@ -44,7 +44,7 @@ export function nearestControlPlane<N extends Pick<NodeSettings, "site">>(
   controlPlanes: readonly [N, ...N[]],
   site: NodeSettings["site"],
 ): N {
-  return controlPlanes.find((one) => one.site === site) ?? controlPlanes[0];
+  return controlPlanes.find((controlPlane) => controlPlane.site === site) ?? controlPlanes[0];
 }
 
 /**

@@ -26,7 +26,9 @@ export const partsOf = (role: Role): readonly KubernetesPart[] =>
 
 /** The image that the last of the documents sets in a field; empty if none does. */
 export const imageIn = (documents: readonly Json[], ...field: readonly string[]): string =>
-  documents.map((one) => textAt(one, ...field, "image")).findLast((image) => image !== "") ?? "";
+  documents
+    .map((document) => textAt(document, ...field, "image"))
+    .findLast((image) => image !== "") ?? "";
 
 /** Patches that keep parts of Kubernetes at their running version during an upgrade. */
 export const heldVersionPatches = (role: Role, held: HeldVersions = {}): readonly object[] =>

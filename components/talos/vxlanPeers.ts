@@ -35,15 +35,15 @@ export class VxlanPeers {
   async #addresses(): Promise<readonly string[]> {
     const names = this.settings.nodes.map(({ name }) => name);
     const deployed = Object.values(await deployedResources()).filter(
-      (one) =>
-        textAt(one, "type") === resourceType.talosNode &&
-        textAt(one, "outputs", "site") === "home" &&
-        valueAt(one, "outputs", "isInStackFile") !== true &&
-        !names.includes(textAt(one, "outputs", "hostname")),
+      (resource) =>
+        textAt(resource, "type") === resourceType.talosNode &&
+        textAt(resource, "outputs", "site") === "home" &&
+        valueAt(resource, "outputs", "isInStackFile") !== true &&
+        !names.includes(textAt(resource, "outputs", "hostname")),
     );
     return [
       ...this.#declared,
-      ...deployed.flatMap((one) => textAt(one, "outputs", "address") || []),
+      ...deployed.flatMap((deployedNode) => textAt(deployedNode, "outputs", "address") || []),
     ];
   }
 }

@@ -11,7 +11,7 @@ interface VxlanRule extends TypedDocument {
   readonly ingress: readonly { readonly subnet: string }[];
 }
 
-const vxlanPort = 8_472;
+const vxlanPort = 8472;
 
 const allOf = (patches: Settings["talosPatches"]): readonly Json[] =>
   Object.values(patches).flat() as readonly Json[];
@@ -57,9 +57,9 @@ export function vxlanRules(
   const patches = patchesFor(node, settings.talosPatches) as readonly Json[];
   if (node.site !== "home" || patches.some(decidesPort)) return [];
   // With a route past the tunnels, a node at a new address would be cut off until all others are updated.
-  if (allOf(settings.talosPatches).some((one) => textAt(one, "kind") === "RoutingRuleConfig"))
+  if (allOf(settings.talosPatches).some((patch) => textAt(patch, "kind") === "RoutingRuleConfig"))
     return [];
-  const atHome = settings.nodes.flatMap((one) => (one.site === "home" ? one.address : []));
+  const atHome = settings.nodes.flatMap((peer) => (peer.site === "home" ? peer.address : []));
   const others = worksWithoutTunnels(settings) ? [...atHome, ...added] : [];
   const addresses = [...new Set([node.address, ...others])].toSorted();
   return [

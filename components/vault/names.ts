@@ -5,8 +5,8 @@
 
 /** Namespace of the Vault servers, also with OpenBao. */
 export const vaultNamespace = "vault";
-export const apiPort = 8_200;
-export const clusterPort = 8_201;
+export const apiPort = 8200;
+export const clusterPort = 8201;
 
 /** Label of pods in the namespace that may connect to Vault. */
 export const vaultClientLabel = { "hybrid.cluster/vault-client": "true" } as const;

@@ -107,7 +107,7 @@ const databases = {
       ],
     },
   ],
-  toPorts: [tcp(5_432)],
+  toPorts: [tcp(5432)],
 };
 
 /** A tenant can open a shell in the pods of its namespace. Its own policy admits them to its databases. */
@@ -133,7 +133,7 @@ export const accessObjects = (): readonly PlannedObject[] => [
     metadata: inNamespace,
     spec: {
       endpointSelector: { matchLabels: jobLabels },
-      egress: [{ toEntities: ["kube-apiserver"], toPorts: [tcp(6_443)] }],
+      egress: [{ toEntities: ["kube-apiserver"], toPorts: [tcp(6443)] }],
     },
   }),
   clusterwidePolicy({

@@ -183,6 +183,6 @@ export const modelRoutes = (
   ...healthRoutes(environment),
   { handle: [authenticate(authenticationSocket), logClientId] },
   rejectUnless(clientIdMatcher(clientIdPattern), 401),
-  ...routes.map((one) => caddyRoute(one, settings, environment)),
+  ...routes.map((route) => caddyRoute(route, settings, environment)),
   { handle: [reject(404)] },
 ];

@@ -93,23 +93,27 @@ function contentsOf(
   devices: readonly Json[],
   mountPoints: ReadonlyMap<string, string>,
 ): readonly Content[] {
-  const whole = volumes.filter((one) => textAt(one, "id") === device && textAt(one, "name") !== "");
+  const whole = volumes.filter(
+    (volume) => textAt(volume, "id") === device && textAt(volume, "name") !== "",
+  );
   const partitions = (all: readonly Json[]): readonly Json[] =>
-    all.filter((one) => textAt(one, "parent") === device);
+    all.filter((block) => textAt(block, "parent") === device);
   const hasGpt = textAt(whole[0], "name") === "gpt";
   return (hasGpt ? partitions(volumes) : [...whole, ...partitions(devices)])
-    .toSorted((one, other) => numberAt(one, "offset") - numberAt(other, "offset"))
-    .map((one) => ({
-      device: textAt(one, "id"),
-      format: textAt(one, "name"),
-      label: textAt(one, "partition_label") || textAt(one, "label"),
-      bytes: numberAt(one, "size"),
-      identity: [textAt(one, "partition_uuid"), textAt(one, "uuid"), numberAt(one, "offset")].join(
-        "/",
-      ),
-      offset: numberAt(one, "offset"),
-      uuid: textAt(one, "uuid"),
-      mountPoint: mountPoints.get(`/dev/${textAt(one, "id")}`) ?? "",
+    .toSorted((left, right) => numberAt(left, "offset") - numberAt(right, "offset"))
+    .map((block) => ({
+      device: textAt(block, "id"),
+      format: textAt(block, "name"),
+      label: textAt(block, "partition_label") || textAt(block, "label"),
+      bytes: numberAt(block, "size"),
+      identity: [
+        textAt(block, "partition_uuid"),
+        textAt(block, "uuid"),
+        numberAt(block, "offset"),
+      ].join("/"),
+      offset: numberAt(block, "offset"),
+      uuid: textAt(block, "uuid"),
+      mountPoint: mountPoints.get(`/dev/${textAt(block, "id")}`) ?? "",
     }));
 }
 
@@ -164,21 +168,23 @@ async function read(address: string, credentials?: ClientCredentials): Promise<H
     list("runtime", "VolumeStatuses.block"),
     list("runtime", "MountStatuses.block"),
   ]);
-  const withId = (all: readonly Json[], one: Json): Json | undefined =>
-    all.find((other) => textAt(other, "id") === textAt(one, "id"));
+  const withId = (all: readonly Json[], resource: Json): Json | undefined =>
+    all.find((candidate) => textAt(candidate, "id") === textAt(resource, "id"));
   // The source of an encrypted volume's mount is not its partition.
   const mountPoints = new Map(
-    mounts.map((one) => [textAt(withId(statuses, one), "location"), textAt(one, "target")]),
+    mounts.map((mount) => [textAt(withId(statuses, mount), "location"), textAt(mount, "target")]),
   );
-  const isIpv4 = (one: Json): boolean => textAt(one, "family") === "inet4";
+  const isIpv4 = (entry: Json): boolean => textAt(entry, "family") === "inet4";
   const route = routes.find(
-    (one) => isIpv4(one) && textAt(one, "dst") === "" && textAt(one, "gateway") !== "",
+    (candidate) =>
+      isIpv4(candidate) && textAt(candidate, "dst") === "" && textAt(candidate, "gateway") !== "",
   );
   const physical = disks.filter(
-    (one) => textAt(one, "transport") !== "" && one["cdrom"] !== true && numberAt(one, "size") > 0,
+    (disk) =>
+      textAt(disk, "transport") !== "" && disk["cdrom"] !== true && numberAt(disk, "size") > 0,
   );
   // A disk that Talos has not probed would seem empty. On a running node, it is dead, and counts as missing.
-  const unread = physical.find((one) => !withId(volumes, one));
+  const unread = physical.find((disk) => !withId(volumes, disk));
   if (unread !== undefined && credentials === undefined)
     throw new Error(`Talos has not read the disk ${textAt(unread, "id")} yet`);
   return {
@@ -191,36 +197,36 @@ async function read(address: string, credentials?: ClientCredentials): Promise<H
     cores: objectsAt(cpus, "cpu").length,
     memoryMiB: Math.floor(numberAt(memory, "total") / 1_024),
     links: links
-      .filter((one) => textAt(one, "type") === "ether" && textAt(one, "kind") === "")
-      .map((one) => ({
-        name: textAt(one, "id"),
-        mac: textAt(one, "permanentAddr"),
-        driver: textAt(one, "driver"),
-        hasCarrier: one["linkState"] === true,
+      .filter((link) => textAt(link, "type") === "ether" && textAt(link, "kind") === "")
+      .map((link) => ({
+        name: textAt(link, "id"),
+        mac: textAt(link, "permanentAddr"),
+        driver: textAt(link, "driver"),
+        hasCarrier: link["linkState"] === true,
         addresses: addresses
-          .filter((own) => isIpv4(own) && own["linkName"] === one["id"])
+          .filter((own) => isIpv4(own) && own["linkName"] === link["id"])
           .map((own) => textAt(own, "address")),
       })),
     disks: physical
-      .filter((one) => withId(volumes, one))
-      .map((one) => ({
-        device: textAt(one, "id"),
-        wwid: textAt(one, "wwid"),
-        serial: textAt(one, "serial"),
-        model: textAt(one, "model"),
-        transport: textAt(one, "transport"),
-        bytes: numberAt(one, "size"),
-        isWritable: one["readonly"] !== true,
-        contents: contentsOf(textAt(one, "id"), volumes, devices, mountPoints),
-        changedAt: JSON.stringify(objectAt(withId(devices, one), "updated")),
+      .filter((disk) => withId(volumes, disk))
+      .map((disk) => ({
+        device: textAt(disk, "id"),
+        wwid: textAt(disk, "wwid"),
+        serial: textAt(disk, "serial"),
+        model: textAt(disk, "model"),
+        transport: textAt(disk, "transport"),
+        bytes: numberAt(disk, "size"),
+        isWritable: disk["readonly"] !== true,
+        contents: contentsOf(textAt(disk, "id"), volumes, devices, mountPoints),
+        changedAt: JSON.stringify(objectAt(withId(devices, disk), "updated")),
       })),
     graphics: pciDevices
-      .filter((one) => one["class_id"] === "0x03")
-      .map((one) =>
-        `${textAt(one, "vendor_id")}:${textAt(one, "product_id")}`.replaceAll("0x", ""),
+      .filter((device) => device["class_id"] === "0x03")
+      .map((device) =>
+        `${textAt(device, "vendor_id")}:${textAt(device, "product_id")}`.replaceAll("0x", ""),
       ),
     gateway: textAt(route, "gateway"),
-    nameservers: toStrings(resolver?.["dnsServers"]).filter((one) => !one.includes(":")),
+    nameservers: toStrings(resolver?.["dnsServers"]).filter((server) => !server.includes(":")),
   };
 }
 
@@ -288,7 +294,7 @@ export function disksMatching(
 }
 
 export const partitionOf = ({ contents }: Disk, label: string): Content | undefined =>
-  contents.find((one) => one.label === label);
+  contents.find((content) => content.label === label);
 
 /** Such as `1a2b-3c4d-5e6f`. */
 export function codeOf(...parts: readonly unknown[]): string {
@@ -301,7 +307,12 @@ export const mainboardOf = ({ uuid }: Pick<Hardware, "uuid">): string => codeOf(
 
 /** Changes with the disk, its partitions and their file systems. Two disks with an MBR in one enclosure can have the same. */
 export function layoutCode({ wwid, serial, bytes, contents }: Disk): string {
-  const layout = contents.map((one) => [one.format, one.label, one.bytes, one.identity]);
+  const layout = contents.map((content) => [
+    content.format,
+    content.label,
+    content.bytes,
+    content.identity,
+  ]);
   return codeOf(wwid, serial, bytes, layout);
 }
 

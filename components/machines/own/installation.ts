@@ -134,7 +134,7 @@ function keyRefusals(node: MachineNode, hardware: Hardware): readonly Refusal[] 
   const isShared = sharedUuid.test(uuid);
   // The rule of Talos, which it applies after the installation has erased the disk.
   const isWeak = (uuid.match(/./g) ?? []).some(
-    (one) => uuid.split(one).length - 1 > uuid.length / 2,
+    (digit) => uuid.split(digit).length - 1 > uuid.length / 2,
   );
   if (node.diskEncryption !== true || !(isShared || isWeak)) return [];
   const why = isShared
@@ -153,7 +153,7 @@ export function linkRefusals(node: MachineNode, { links }: Hardware): readonly R
   const key = "machine.mac";
   const own = links.find(({ mac }) => mac === machine.mac);
   const used = links.find(({ addresses }) =>
-    addresses.some((one) => one.startsWith(`${address}/`)),
+    addresses.some((withPrefix) => withPrefix.startsWith(`${address}/`)),
   );
   if (own === undefined) {
     const cause = `another machine answers at ${address}: it has ${links.map(({ mac }) => mac).join(", ")}, got ${machine.mac}`;
@@ -271,7 +271,7 @@ function spaceRefusals(
   lost: readonly Content[],
 ): readonly Refusal[] {
   if (!hasTalos(system)) return [];
-  const kept = system.contents.filter((one) => !lost.includes(one));
+  const kept = system.contents.filter((content) => !lost.includes(content));
   const state = {
     label: "STATE",
     minSize: "100MiB",
@@ -282,7 +282,7 @@ function spaceRefusals(
   const missing = [
     state,
     ...volumesOf(volumeDocuments(node) as readonly object[] as Json[]).volumes,
-  ].filter(({ label }) => !kept.some((one) => one.label === label));
+  ].filter(({ label }) => !kept.some((content) => content.label === label));
   const partitions = kept.map(({ device, offset = 0, bytes }) => ({
     label: device,
     startMiB: offset / 2 ** 20,
@@ -318,7 +318,9 @@ export function planInstallation(node: MachineNode, hardware: Hardware): Install
   const system = selected(node, hardware, "disk", machine.disk);
   const data = machine.dataDisk && selected(node, hardware, "dataDisk", machine.dataDisk);
   if ("cause" in system || (data && "cause" in data))
-    return refused([system, data].flatMap((one) => (one && "cause" in one ? [one] : [])));
+    return refused(
+      [system, data].flatMap((selection) => (selection && "cause" in selection ? [selection] : [])),
+    );
   if (data === system)
     return refused([
       {
@@ -332,7 +334,7 @@ export function planInstallation(node: MachineNode, hardware: Hardware): Install
     { key: "disk" as const, disk: system },
     ...(data ? [{ key: "dataDisk" as const, disk: data }] : []),
   ]
-    .map((one) => ({ ...one, ...atStake(one.key, one.disk, hardware, machine) }))
+    .map((role) => ({ ...role, ...atStake(role.key, role.disk, hardware, machine) }))
     .filter(({ lost }) => lost.length > 0);
   const kept = data ?? (hasTalos(system) ? system : undefined);
   const partition =
@@ -343,7 +345,7 @@ export function planInstallation(node: MachineNode, hardware: Hardware): Install
       ![code, ...(isLocked ? [] : [layoutCode(disk)])].includes(machine[key]?.erase ?? ""),
   );
   const { mainboard = mainboardOf(hardware) } = machine;
-  const isLocked = unconfirmed.some((one) => one.isLocked);
+  const isLocked = unconfirmed.some((role) => role.isLocked);
   const misplaced = [
     ...strayPartitions(node, hardware, system, data),
     ...volumesRefusals(node, partition),
@@ -369,18 +371,24 @@ export function planInstallation(node: MachineNode, hardware: Hardware): Install
       disk: diskName(machine[key] ?? {}),
       contents: contentsText(lost),
     })),
-    wiped: roles.flatMap(({ key, disk, lost }) => {
-      if (key === "dataDisk" && !partitionOf(disk, volumesLabel)) return [disk.device];
-      // Until the installer has erased it, Talos could take an old partition for that of the volumes.
-      return key === "dataDisk" || hasTalos(disk)
-        ? lost.map(({ device }) => device)
-        : partitionOf(disk, volumesLabel)
-          ? [disk.device]
-          : [];
-    }),
+    wiped: roles.flatMap(({ key, disk, lost }) => devicesToWipe(key, disk, lost)),
     keepsVolumes: partition !== undefined,
     ...(partition?.format === "luks" && machine.mainboard === undefined && { lock: "unknown" }),
   };
+}
+
+/** The whole disk, or its partitions that are lost, or nothing if the installer erases it. */
+function devicesToWipe(
+  key: "disk" | "dataDisk",
+  disk: Disk,
+  lost: readonly Content[],
+): readonly string[] {
+  const hasVolumes = partitionOf(disk, volumesLabel) !== undefined;
+  const lostPartitions = lost.map(({ device }) => device);
+  if (key === "dataDisk") return hasVolumes ? lostPartitions : [disk.device];
+  if (hasTalos(disk)) return lostPartitions;
+  // Until the installer has erased it, Talos could take an old partition for that of the volumes.
+  return hasVolumes ? [disk.device] : [];
 }
 
 export const refusalText = ({ name }: MachineNode, { key, cause, fix }: Refusal): string =>

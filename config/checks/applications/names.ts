@@ -42,7 +42,7 @@ function namesInPod({ path, app }: AppEntry<App>): readonly Problem[] {
     ...(app.setupScript === undefined ? [] : [`${app.name}-setup`]),
     ...(paths.templates.length === 0 ? [] : [templatesName]),
     ...(app.roots === undefined ? [] : [rootsName]),
-    ...(app.user === 0 || app.migrates ? [ownersName] : []),
+    ...(app.user === 0 || app.createsMountParents ? [ownersName] : []),
     ...[app.extension?.proxy?.name ?? []].flat(),
   ].map((name) => ({ name, key: "" }));
   const containers = duplicates([...fixed, ...containersOf(app)], ({ name }) => name).map(

@@ -54,6 +54,8 @@ export type App = Omit<
     readonly setsOwners?: true;
     /** A ready-made application with volumes or a database, which its start can migrate. */
     readonly migrates?: true;
+    /** Unless it runs as root, a step before its start creates the directories between a volume and a mount in it. */
+    readonly createsMountParents?: true;
     /** The private roots that a ready-made application trusts, and the variables that name their files. */
     readonly roots?: { readonly pem: string; readonly variables: Readonly<Record<string, string>> };
     /** The share that has the directories of `shared`. */

@@ -124,7 +124,7 @@ export function resolveApp(
     hostnames: [hostname].flat(),
     calls: calledNames(complete.calls),
     ...(limitedCalls.length > 0 && { limitedCalls }),
-    ...(use !== undefined && hasData && { migrates: true }),
+    ...(use !== undefined && hasData && { migrates: true, createsMountParents: true }),
     memoryLimitMiB: keys.memoryLimitMiB ?? 2 * complete.memoryMiB,
     clusterNetworks: { podCidr: network.podCidr, serviceCidr: network.serviceCidr },
   };
