@@ -58,7 +58,7 @@ go_build = tools/scripts/goBuild.sh $(1) "$(CURDIR)/$@" $(2)
 .PHONY: help
 help: ## list the commands
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
-	@echo '  Targets for a cluster are aliases of commands: ./hybrid --help, docs/commands.md.'
+	@echo '  Targets for a cluster are aliases of commands: ./hybrid --help, docs/reference/commands.md.'
 	@echo '  STACK=<name> selects the stack; the default is prod.'
 	@echo '  OPTIONS=<options> are passed to pulumi preview: --diff, --json, --policy-pack-config <file> …'
 	@echo '  Switches such as YES=1 take 1, yes, true, 0, no or false. They count only on the command line.'
@@ -89,7 +89,7 @@ preview: $(if $(ALWAYS),,build $(PULUMI)) ## preview a stack offline with the po
 	@$(ALWAYS)node start.js released/cli/preview/main.ts $(stack) $(call flag,LIVE,--live) $(options) || exit 1
 
 .PHONY: plan-guard
-plan-guard: build ## check the JSON of a preview before it is applied: PLAN=<file> (docs/plan-guard.md)
+plan-guard: build ## check the JSON of a preview before it is applied: PLAN=<file> (docs/pulumi/plan-guard.md)
 	@node start.js released/cli/planGuard/main.ts $(options) -- \
 		$(call required,PLAN,pulumi preview --json --show-sames > plan.json && make plan-guard PLAN=plan.json)
 
@@ -226,7 +226,7 @@ render: $(PACKAGES) ## write every node's machine configuration to dist/render
 	@node start.js released/cli/render/main.ts $(stack)
 
 .PHONY: schema
-schema: $(PACKAGES) ## write docs/configuration.md, the editors' schema and the table of rules
+schema: $(PACKAGES) ## write docs/reference/configuration.md, the editors' schema and the table of rules
 	@node start.js cli/schema/main.ts
 
 .PHONY: check

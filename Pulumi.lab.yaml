@@ -98,7 +98,7 @@ config:
     # One of gateway.hostnames. Without it, the model server is not installed.
     hostname: ai.example.org
     memoryMiB: 16384
-    # docs/inference.md lists the GPU memory of each model.
+    # docs/features/inference.md lists the GPU memory of each model.
     models:
       - { name: "qwen3:14b", weightsMiB: 8871, cacheKiBPerToken: 160 }
       - { name: "nomic-embed-text:v1.5", weightsMiB: 262, cacheKiBPerToken: 0 }

@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=config/stack.schema.json
 # The production cluster: two VPS in Hillsboro and three VMs at home. First edit the lines marked "yours".
-#
-# docs/configuration.md documents all keys. docs/production.md lists the commands that set the secrets.
+# docs/reference/configuration.md documents all keys.
+# docs/pulumi/plain-pulumi.md lists the commands that set the secrets.
 config:
   hybrid:cluster:
     name: hybrid
-    # Yours: add the section hybrid:backup with bucket and endpoint. See docs/backups.md.
+    # Yours: add the section hybrid:backup with bucket and endpoint. See docs/operate/backups.md.
     kubernetesVersion: v1.36.8
 
   hybrid:network:
@@ -121,7 +121,7 @@ config:
     # Yours: one of gateway.hostnames. Remove the line if you do not need the model server.
     hostname: ai.example.org
     memoryMiB: 16384
-    # docs/inference.md lists the GPU memory of each model. A preview rejects models that do not fit.
+    # docs/features/inference.md lists the GPU memory of each model. A preview rejects models that do not fit.
     models:
       - { name: "qwen3:14b", weightsMiB: 8871, cacheKiBPerToken: 160 }
       - { name: "nomic-embed-text:v1.5", weightsMiB: 262, cacheKiBPerToken: 0 }

@@ -7,5 +7,5 @@ runtime:
     # Pulumi's own compilation takes longer than the preview itself.
     typescript: false
 
-# docs/configuration.md documents every section and secret of a stack file. They are not declared here: Pulumi
+# docs/reference/configuration.md documents every section and secret of a stack file. They are not declared here: Pulumi
 # would validate them before the program, one at a time and without nested keys.

@@ -2,7 +2,7 @@
 import { createProgram, type StackOutputs } from "./components/program";
 import { features } from "./features";
 
-/* What `import … from "hybrid"` gives. The policy pack is `hybrid/policies`: docs/custom-code.md. */
+/* What `import … from "hybrid"` gives. The policy pack is `hybrid/policies`: docs/pulumi/custom-code.md. */
 
 /** The whole program: creates everything that the stack file describes, and the resources of `custom/index.ts`. */
 export const hybridStack = (): StackOutputs => createProgram(features);

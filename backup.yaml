@@ -1,4 +1,4 @@
-# Remote and recipients of the encrypted state backups. See docs/state-backup.md.
+# Remote and recipients of the encrypted state backups. See docs/operate/state-backup.md.
 # cli/backups/state/settings.ts lists all keys and defaults. After `hybrid init`, the remote is the folder backups/ and the
 # recipient is keys/age-identity.txt, unless you set others here.
 

@@ -1,4 +1,4 @@
 import { hybridStack } from "./api";
 
-// The stack file describes the cluster. Your own resources belong in custom/index.ts (docs/custom-code.md).
+// The stack file describes the cluster. Your own resources belong in custom/index.ts (docs/pulumi/custom-code.md).
 export = hybridStack();

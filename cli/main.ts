@@ -7,7 +7,7 @@ import { commands } from "./commandLine/commands";
 import { runCommandLine } from "./commandLine/runCommandLine";
 import { completeWord } from "./commands/completion/definition";
 
-/* The command `hybrid`: docs/commands.md. */
+/* The command `hybrid`: docs/reference/commands.md. */
 
 async function complete(words: readonly string[]): Promise<number> {
   const { completionsOf } = await import("./commands/completion/candidates");

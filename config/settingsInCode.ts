@@ -23,7 +23,7 @@ type Frozen<Value> = Value extends object
   ? { readonly [Key in keyof Value]: Frozen<Value[Key]> }
   : Value;
 
-/** The sections of a stack file, without the prefix `hybrid:`. docs/configuration.md has the keys and defaults. */
+/** The sections of a stack file, without the prefix `hybrid:`. docs/reference/configuration.md has the keys and defaults. */
 export type ClusterSettings = Frozen<
   Omit<Written, "sites" | "policy"> & {
     sites?: { vps?: Sites["vps"]; home?: Optional<Sites["home"], "proxmox"> };
@@ -48,7 +48,7 @@ export function lateValues(value: unknown, path: readonly PropertyKey[]): readon
       label: z.core.toDotPath(path),
       message: `expected a plain value, got ${isOutput ? "an Output" : "a Promise"}; it decides which resources exist`,
       ...textFix(
-        "await it in 'export = async () => { … }', as in 'await reference.getOutputValue(name)' (docs/components.md#outputs-as-arguments)",
+        "await it in 'export = async () => { … }', as in 'await reference.getOutputValue(name)' (docs/pulumi/components.md#outputs-as-arguments)",
       ),
     },
   ];
@@ -90,7 +90,7 @@ function misplaced(key: string): readonly Problem[] {
   if (unlistedFeature(key) === undefined) return [];
   return problem(
     "belongs to a feature, which only hybridStack() creates",
-    "remove it, or use a stack file (docs/components.md#what-needs-a-stack-file)",
+    "remove it, or use a stack file (docs/pulumi/components.md#what-needs-a-stack-file)",
   );
 }
 

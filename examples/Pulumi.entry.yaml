@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=config/stack.schema.json
-# The cluster runs at home, and one VPS is its ingress node. docs/shapes.md compares the shapes.
+# The cluster runs at home, and one VPS is its ingress node. docs/start/shapes.md compares the shapes.
 config:
   hybrid:cluster:
     name: entry

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=config/stack.schema.json
-# Three VMs on three Proxmox hosts, without a VPS. The cluster survives the loss of any host. docs/shapes.md compares the shapes.
+# Three VMs on three Proxmox hosts, without a VPS. The cluster survives the loss of any host. docs/start/shapes.md compares the shapes.
 config:
   hybrid:cluster:
     name: home
@@ -54,6 +54,6 @@ config:
     email: ops@example.org # yours
   hybrid:gateway:
     address: 10.0.3.19 # yours: a free address, outside the range of DHCP
-    hostnames: [www.example.org] # yours; its certificate needs a step of docs/internet.md
+    hostnames: [www.example.org] # yours; its certificate needs a step of docs/applications/internet.md
     # If your own reverse proxy terminates TLS:
     #proxy: { address: 10.0.3.2, tls: false }

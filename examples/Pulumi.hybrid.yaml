@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=config/stack.schema.json
-# Two VPS and two VMs. The cluster survives the loss of any node, and of the home site. docs/shapes.md compares the shapes.
+# Two VPS and two VMs. The cluster survives the loss of any node, and of the home site. docs/start/shapes.md compares the shapes.
 config:
   hybrid:cluster:
     name: hybrid
@@ -41,5 +41,5 @@ config:
       - { host: ns2.example.org, node: vps-1 }
     zones:
       - name: example.org # yours
-  # An application that only your LAN reaches (docs/home-access.md):
+  # An application that only your LAN reaches (docs/applications/home-access.md):
   #hybrid:apps: [{ use: jellyfin, hostname: media.home.example.org, access: home }]

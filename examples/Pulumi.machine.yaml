@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=config/stack.schema.json
-# One machine of your own runs everything, without Proxmox. Each reboot is downtime. See docs/machines.md.
+# One machine of your own runs everything, without Proxmox. Each reboot is downtime. See docs/start/machines.md.
 config:
   hybrid:cluster:
     name: machine
@@ -24,4 +24,4 @@ config:
   hybrid:certificates:
     email: ops@example.org # yours
   hybrid:gateway:
-    hostnames: [www.example.org] # yours; its certificate needs a step of docs/internet.md
+    hostnames: [www.example.org] # yours; its certificate needs a step of docs/applications/internet.md

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=config/stack.schema.json
-# One VM at home runs everything. Each reboot is downtime. docs/shapes.md compares the shapes.
+# One VM at home runs everything. Each reboot is downtime. docs/start/shapes.md compares the shapes.
 config:
   hybrid:cluster:
     name: one-vm
@@ -22,4 +22,4 @@ config:
   hybrid:certificates:
     email: ops@example.org # yours
   hybrid:gateway:
-    hostnames: [www.example.org] # yours; its certificate needs a step of docs/internet.md
+    hostnames: [www.example.org] # yours; its certificate needs a step of docs/applications/internet.md

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=config/stack.schema.json
-# One VPS runs everything. Each reboot is downtime. docs/shapes.md compares the shapes.
+# One VPS runs everything. Each reboot is downtime. docs/start/shapes.md compares the shapes.
 config:
   hybrid:cluster:
     name: one-vps

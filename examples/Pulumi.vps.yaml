@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=config/stack.schema.json
-# Three VPS, without a home site. The cluster survives the loss of any one. docs/shapes.md compares the shapes.
+# Three VPS, without a home site. The cluster survives the loss of any one. docs/start/shapes.md compares the shapes.
 config:
   hybrid:cluster:
     name: vps

@@ -1,4 +1,4 @@
-# For the development of hybrid. The pipelines for your cluster are in docs/ci.
+# For the development of hybrid. The pipelines for your cluster are in docs/pulumi/ci.
 name: change
 on:
   pull_request:

@@ -184,7 +184,7 @@ export const nextcloud: ReadyMade = {
       ? {
           reason:
             "Nextcloud serves the files there without a login, so its first start stops if it finds any",
-          edit: "keep your own files out of it (docs/ready-made.md#nextcloud); for a new Nextcloud, share /var/www/html/data",
+          edit: "keep your own files out of it (docs/applications/ready-made.md#nextcloud); for a new Nextcloud, share /var/www/html/data",
         }
       : undefined,
   limits: () => ({

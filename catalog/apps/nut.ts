@@ -66,7 +66,7 @@ export const nut: ReadyMade = {
           {
             key: "env.UPS_ADDRESS",
             expected: "the address of a UPS with SNMP",
-            edit: "set 'env: {UPS_ADDRESS: 192.168.1.5}', or 'devices' for USB (docs/ready-made.md#nut-with-peanut),",
+            edit: "set 'env: {UPS_ADDRESS: 192.168.1.5}', or 'devices' for USB (docs/applications/ready-made.md#nut-with-peanut),",
           },
         ],
   limits: (facts) => ({

@@ -81,7 +81,7 @@ export const qbittorrent: ReadyMade = {
           {
             key: "vpn",
             expected: "a VPN or a SOCKS5 proxy; without one, all peers see your address",
-            edit: "add 'vpn: {provider: <name>}' (docs/apps.md#vpn), 'env: {SOCKS5_HOST: <host without port>}', or 'egress: internet' for neither,",
+            edit: "add 'vpn: {provider: <name>}' (docs/applications/apps.md#vpn), 'env: {SOCKS5_HOST: <host without port>}', or 'egress: internet' for neither,",
           },
         ]
       : [],

@@ -4,7 +4,7 @@ import { flagsOf, isCommand, optionsOf } from "../base/command/parser";
 import { commands } from "../commandLine/commands";
 import { compactTable } from "./markdownTable";
 
-export const commandPage = "docs/commands.md";
+export const commandPage = "docs/reference/commands.md";
 
 const all = commands.filter(isCommand);
 
@@ -82,7 +82,7 @@ package of the same name.
 
 A command works in every folder of the project, and installs the tools that it needs. With \`--help\`, it prints all its examples. Without
 \`--stack\`, it uses the stack of \`PULUMI_STACK\` or \`pulumi stack select\`, or else the only stack file besides \`Pulumi.lab.yaml\`.
-With \`--stack lab\`, \`upgrade\`, \`replace-node\` and \`recover\` work on the [lab](lab.md). The [passphrase](state-backup.md#the-passphrase) of the stack comes from
+With \`--stack lab\`, \`upgrade\`, \`replace-node\` and \`recover\` work on the [lab](../start/lab.md). The [passphrase](../operate/state-backup.md#the-passphrase) of the stack comes from
 Pulumi's variables, from \`keys/<stack>.passphrase\` or from a question.`;
 
 const aliases = `## Make targets

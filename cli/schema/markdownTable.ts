@@ -25,9 +25,9 @@ export const compactTable = (header: Row, rows: readonly Row[]): string =>
     .map((row) => `| ${row.map((cell) => cell.replaceAll("|", "\\|")).join(" | ")} |`)
     .join("\n");
 
-/** The pages that a message names become links. */
+/** The pages that a message names become links, for a page in a folder of `docs/`. */
 export const withLinks = (text: string): string =>
-  text.replaceAll(/docs\/((?:\w+\/)?([\w-]+\.md)(?:#[\w-]+)?)/g, "[$2]($1)");
+  text.replaceAll(/docs\/((?:\w+\/)+([\w-]+\.md)(?:#[\w-]+)?)/g, "[$2](../$1)");
 
 /** The text of a page, with this table below its marker. */
 export function withTable(

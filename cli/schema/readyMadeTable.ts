@@ -6,7 +6,7 @@ import { completeAppIn, sidecarsOf } from "../../config/model/apps/apps";
 import { factsOf, loginModeOf } from "../../config/model/apps/readyMadeSettings";
 import { withTable } from "./markdownTable";
 
-export const readyMadePage = "docs/ready-made.md";
+export const readyMadePage = "docs/applications/ready-made.md";
 
 function rowOf([use, entry]: readonly [string, ReadyMade]): readonly string[] {
   const { title, purpose, database, login, openToStrangers, tested = "never started" } = entry;

@@ -38,6 +38,6 @@ function stackFileSchema(features: Features): JsonObject {
 export const generatedFiles = (
   features: Features = allFeatures,
 ): Readonly<Record<string, string>> => ({
-  "docs/configuration.md": configurationReference(features),
+  "docs/reference/configuration.md": configurationReference(features),
   "config/stack.schema.json": `${JSON.stringify(stackFileSchema(features), undefined, 2)}\n`,
 });

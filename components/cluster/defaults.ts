@@ -94,7 +94,7 @@ export function secretsFrom<Wanted extends Key>(
         label: `secrets.${key}`,
         message: "is missing, expected a secret",
         ...textFix(
-          `pass it to HybridCluster, or run: pulumi config set --secret hybrid:${key} (docs/components.md#secrets)`,
+          `pass it to HybridCluster, or run: pulumi config set --secret hybrid:${key} (docs/pulumi/components.md#secrets)`,
         ),
       })),
   );
@@ -151,7 +151,7 @@ async function warnOfUnreadSections(written: object, settings: Settings): Promis
     const isWritten = valueAtPath(written, parsePath(section)) !== undefined;
     if (!isWritten || created.has(component)) continue;
     await warn(
-      `${keyName(section.replace("[0]", ""))}: has no full effect, because the program creates no ${component}. Fix: create it (docs/components.md#settings)`,
+      `${keyName(section.replace("[0]", ""))}: has no full effect, because the program creates no ${component}. Fix: create it (docs/pulumi/components.md#settings)`,
     );
   }
 }

@@ -30,7 +30,7 @@ interface DriverChange {
 }
 
 const chart = charts.secretsStoreCsi;
-const page = "docs/secrets.md#remove-the-driver";
+const page = "docs/applications/secrets.md#remove-the-driver";
 const namedPodCount = 5;
 
 const switchedOff = (): DriverChange => ({

@@ -7,7 +7,7 @@ import { type Deployed, type Details, isKey } from "./findings";
 /** Without the options of the state, only keys count as protected. */
 function assumedResources(state: JsonObject): readonly Deployed[] {
   void warn(
-    "'pulumi stack export' fails in the program, so removed components are not checked before the deletions. Fix: set PULUMI_BACKEND_URL in its process (docs/components.md#automation-api)",
+    "'pulumi stack export' fails in the program, so removed components are not checked before the deletions. Fix: set PULUMI_BACKEND_URL in its process (docs/pulumi/components.md#automation-api)",
   );
   return Object.keys(state).map((urn) => ({
     urn,

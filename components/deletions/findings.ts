@@ -46,7 +46,7 @@ export interface Details extends Scope {
 /** The declaration that continues a URN of the state. */
 type SuccessorOf = (old: string) => Declared | undefined;
 
-const page = "docs/components.md#rename-or-remove";
+const page = "docs/pulumi/components.md#rename-or-remove";
 const nodeSteps = "docs/runbooks/replace-nodes.md#remove-a-node";
 
 const labelOf = (urn: string): string => `${typeOfUrn(urn).replace(/.*:/, "")} '${nameOfUrn(urn)}'`;

@@ -31,7 +31,7 @@ interface Monitor {
 const grpcStatus = { cancelled: 1, unavailable: 14 };
 
 const unknownSdk =
-  "@pulumi/pulumi: the guard against renamed and removed resources does not work with this installation, so read the deletions in the preview. Fix: install one copy, in the version of hybrid's devDependencies (docs/components.md#rename-or-remove)";
+  "@pulumi/pulumi: the guard against renamed and removed resources does not work with this installation, so read the deletions in the preview. Fix: install one copy, in the version of hybrid's devDependencies (docs/pulumi/components.md#rename-or-remove)";
 
 function startGuard(monitor: Monitor): void {
   let [isRefused, hasEngineStopped, hasEnded] = [false, false, false];

@@ -60,7 +60,7 @@ function fixes(
   const sentences = [`check ${[...checks, portCheck].join(", ")}`];
   if (hasNotJoined) {
     sentences.push(
-      `Check that ${nodeName} reaches the discovery service (docs/network.md#discovery-service)`,
+      `Check that ${nodeName} reaches the discovery service (docs/operate/network.md#discovery-service)`,
       "Never run 'talosctl bootstrap', which the node's log offers: it would start a second etcd",
     );
   }

@@ -10,7 +10,7 @@ export interface WaitCause {
   readonly fix: (address: string, vendor: Vendor) => string;
 }
 
-export const waitPage = "docs/troubleshooting.md#a-deployment-waits-for-a-node";
+export const waitPage = "docs/operate/troubleshooting.md#a-deployment-waits-for-a-node";
 
 const networkChecks: Readonly<Record<Vendor, string>> = {
   hetzner:

@@ -37,7 +37,7 @@ export function runCustom(directory: string, context: CustomContext): unknown {
   if (typeof create !== "function") {
     throw new pulumi.RunError(
       `${entry}: the default export must be a function, got ${typeof create}. ` +
-        "Fix: create your resources in 'export default function (context: CustomContext) { … }' (docs/custom-code.md)",
+        "Fix: create your resources in 'export default function (context: CustomContext) { … }' (docs/pulumi/custom-code.md)",
     );
   }
   return (create as (context: CustomContext) => unknown)(context) ?? {};

@@ -54,7 +54,7 @@ function firstLineProblem({ value }: Scalar): Finding | undefined {
   if (!startsWithEmptyLine || !isRewrittenAsBlock(value)) return undefined;
   return {
     message: `got ${formatValue(value)}, whose empty first line Pulumi removes`,
-    fix: "remove the empty line; a file beside the stack file keeps it (docs/stack-file.md)",
+    fix: "remove the empty line; a file beside the stack file keeps it (docs/reference/stack-file.md)",
     isWarning: true,
   };
 }

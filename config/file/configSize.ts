@@ -84,4 +84,4 @@ export function largestKeys(config: Entries, lineOf: (path: Path) => number | un
 }
 
 export const configSizeFix =
-  "move large texts of 'files' and the records of zones to files beside the stack file, or shorten these keys (docs/stack-file.md)";
+  "move large texts of 'files' and the records of zones to files beside the stack file, or shorten these keys (docs/reference/stack-file.md)";

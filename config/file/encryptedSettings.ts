@@ -31,7 +31,7 @@ export const encryptionWarnings = (file: ParsedStackFile): readonly Problem[] =>
       "is encrypted only in the stack file; the state and saved plans can contain it in clear",
     ...(path[0] === "apps"
       ? editFix(
-          "remove a password and use the application's secrets (docs/apps.md); write another value in clear",
+          "remove a password and use the application's secrets (docs/applications/apps.md); write another value in clear",
         )
       : editFix(
           "write the value in clear; if it is confidential, keep it and restrict access to the state",

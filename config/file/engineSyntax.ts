@@ -102,7 +102,7 @@ function leadingTabRefusal({ source = "" }: Scalar, written: string): Refusal | 
   if (!blockWithLeadingTab.test(written) && !becomesSuchBlock) return undefined;
   return [
     "a text of several lines that begins with a tab",
-    "remove the tab, or move the text to a file beside the stack file (docs/stack-file.md)",
+    "remove the tab, or move the text to a file beside the stack file (docs/reference/stack-file.md)",
   ];
 }
 

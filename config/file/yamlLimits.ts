@@ -22,7 +22,7 @@ export const formatCount = (count: number): string =>
   String(count).replaceAll(/\B(?=(\d{3})+$)/g, ",");
 
 const shorten =
-  "Fix: shorten the file; a stack file can name files beside it for large texts and zones (docs/stack-file.md)";
+  "Fix: shorten the file; a stack file can name files beside it for large texts and zones (docs/reference/stack-file.md)";
 
 /** The error of a file that is too large to be read. */
 export const sizeError = (bytes: number): string | undefined =>

@@ -28,7 +28,7 @@ const staysInConfig = (key: string): boolean => key === "policy" || allSecretKey
 export const keyName = (path: string): string =>
   isInCode() && !staysInConfig(path) ? `settings.${path}` : `hybrid:${path}`;
 
-const page = "docs/components.md";
+const page = "docs/pulumi/components.md";
 const noteStart = "\nWith settings in code: ";
 
 /** What replaces a command of `hybrid`. */

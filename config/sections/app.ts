@@ -86,7 +86,7 @@ const containerFields = {
   env: variables
     .optional()
     .describe(
-      "Environment variables. Quote values such as `1.10`. `$(NAME)` inserts another variable or a secret of the application, and `$(HYBRID_URL)` its URL (docs/apps.md#references).",
+      "Environment variables. Quote values such as `1.10`. `$(NAME)` inserts another variable or a secret of the application, and `$(HYBRID_URL)` its URL (docs/applications/apps.md#references).",
     ),
 };
 
@@ -212,7 +212,7 @@ const entry = z.strictObject({
     )
     .optional()
     .describe(
-      'With `use`, the version of the application, such as `"1.28.0"`. It sets all images that are released together (docs/updates.md). Default: that of this release.',
+      'With `use`, the version of the application, such as `"1.28.0"`. It sets all images that are released together (docs/operate/updates.md). Default: that of this release.',
     ),
   image: imageReference
     .optional()
@@ -221,7 +221,7 @@ const entry = z.strictObject({
     .enum(["external"])
     .optional()
     .describe(
-      "`external` leaves its pods to Git or Helm (docs/apps.md#pods-from-git-or-helm). Default: `hybrid` runs `image`.",
+      "`external` leaves its pods to Git or Helm (docs/applications/apps.md#pods-from-git-or-helm). Default: `hybrid` runs `image`.",
     ),
   selector: labels
     .optional()
@@ -259,7 +259,7 @@ const entry = z.strictObject({
     )
     .optional()
     .describe(
-      "TCP and UDP ports besides the HTTP port. With `access: home`, publishing the HTTP port gives the address `http://<node>:<port>` (docs/home-access.md#without-a-domain).",
+      "TCP and UDP ports besides the HTTP port. With `access: home`, publishing the HTTP port gives the address `http://<node>:<port>` (docs/applications/home-access.md#without-a-domain).",
     ),
   hostname: z
     .union([dnsName, z.array(dnsName).min(1)], "a host name or a list of them")
@@ -344,7 +344,7 @@ const entry = z.strictObject({
     .record(directoryPath, z.string().min(1))
     .optional()
     .describe(
-      "For a file or directory in `volumes`, a shell script that writes a consistent copy to `$COPY`. It runs in the application's image before each backup, with the variables that it names, and a restore puts the copy in place. MariaDB, MySQL and PostgreSQL need none (docs/apps.md#databases-on-volumes).",
+      "For a file or directory in `volumes`, a shell script that writes a consistent copy to `$COPY`. It runs in the application's image before each backup, with the variables that it names, and a restore puts the copy in place. MariaDB, MySQL and PostgreSQL need none (docs/applications/apps.md#databases-on-volumes).",
     ),
   copyDatabases: z
     .boolean()
@@ -362,7 +362,7 @@ const entry = z.strictObject({
     .array(directoryPath)
     .optional()
     .describe(
-      "Confirms that the files of these deployed volumes are in the directories of `shared` that replace them, and that no file of yours is in a directory that the application cleans (docs/apps.md#where-the-photos-go).",
+      "Confirms that the files of these deployed volumes are in the directories of `shared` that replace them, and that no file of yours is in a directory that the application cleans (docs/applications/shares.md#where-the-photos-go).",
     ),
   mounts,
   user: userId
@@ -398,7 +398,7 @@ const entry = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "`true` ends its pods, or suspends its schedule. Its data, host names and backups stay, and it raises no alert (docs/everyday.md#stop-an-application). Default: false.",
+      "`true` ends its pods, or suspends its schedule. Its data, host names and backups stay, and it raises no alert (docs/operate/everyday.md#stop-an-application). Default: false.",
     ),
   schedule: cronSchedule
     .optional()
@@ -503,13 +503,13 @@ const entry = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "`true` gives it the relay of `hybrid:smtp` as variables (docs/login.md#mail). Default: false.",
+      "`true` gives it the relay of `hybrid:smtp` as variables (docs/features/login.md#mail). Default: false.",
     ),
   access: z
     .enum(["public", "home"])
     .optional()
     .describe(
-      "Who reaches its host names and published ports. `home`: only the LAN, also while the internet is down (docs/home-access.md). Default: `public`.",
+      "Who reaches its host names and published ports. `home`: only the LAN, also while the internet is down (docs/applications/home-access.md). Default: `public`.",
     ),
   gpu: z
     .boolean()

@@ -47,7 +47,7 @@ const otherNode =
 const otherCluster =
   "create another cluster, and move the data there (docs/runbooks/leave.md#export)";
 const moveAppVolumes =
-  "back up the volumes, and restore them into new ones (docs/apps.md#move-or-shrink-volumes)";
+  "back up the volumes, and restore them into new ones (docs/applications/apps.md#move-or-shrink-volumes)";
 const largerLocalVolume =
   "keep the value; the volume can fill `localPathGiB` of its node, which `hybrid replace-node` changes";
 
@@ -68,11 +68,11 @@ const otherHost = {
 };
 const otherHardware = needsReplacement(
   "Talos selects the link and partitions the disks only once",
-  " (docs/machines.md#other-hardware)",
+  " (docs/start/machines.md#other-hardware)",
 );
 const otherDataDisk = needsReplacement(
   "Talos neither moves nor resizes the partition with the volumes",
-  " (docs/machines.md#other-hardware). If their `dataDisk` is dead, run `hybrid restore --stack <stack>` instead (docs/runbooks/disaster.md#a-dead-disk)",
+  " (docs/start/machines.md#other-hardware). If their `dataDisk` is dead, run `hybrid restore --stack <stack>` instead (docs/runbooks/disaster.md#a-dead-disk)",
 );
 const otherLocation = refused("a server and its address cannot move", otherNode);
 const otherPrimaryIp = refused(
@@ -91,7 +91,7 @@ const newServersOnly = { ...inPlace, note: "Applies to new servers." };
 const detachesIso = { ...nodeByNode, note: "The removal of an ISO resets its server." };
 const atVmStart = {
   ...inPlace,
-  note: "Applies when you restart the VM in Proxmox (docs/operations.md#change-a-node).",
+  note: "Applies when you restart the VM in Proxmox (docs/operate/operations.md#change-a-node).",
 };
 const atEtcdStart = { ...nodeByNode, note: "Applies at the next reboot of each control plane." };
 const atVaultStart = {
@@ -171,7 +171,7 @@ const rules = {
   "cluster.allowDownPeerBypass": nodeByNode,
   "cluster.discoveryEndpoint": {
     ...nodeByNode,
-    note: "Nodes at different services do not find each other: change all nodes with talosctl first (docs/network.md#discovery-service).",
+    note: "Nodes at different services do not find each other: change all nodes with talosctl first (docs/operate/network.md#discovery-service).",
   },
   "cluster.etcd.heartbeatMilliseconds": atEtcdStart,
   "cluster.etcd.electionMilliseconds": atEtcdStart,
@@ -244,7 +244,7 @@ const rules = {
   "nodes[].localPathGiB": needsReplacement("Talos partitions the disk only once"),
   "nodes[].diskEncryption": needsReplacement(
     "Talos encrypts a volume only when it creates it",
-    ", for one node after the other (docs/talos.md#encrypt-a-running-cluster)",
+    ", for one node after the other (docs/operate/talos.md#encrypt-a-running-cluster)",
   ),
   "nodes[].quorumMember": {
     ...nodeByNode,
@@ -272,7 +272,7 @@ const rules = {
   "nodes[].primaryIpv4.address": otherPrimaryIp,
   "nodes[].address": needsReplacement(
     "the running node keeps its address, and etcd and the other nodes know it",
-    " (docs/runbooks/move-vms.md#other-addresses). For a node with 'machine': docs/machines.md#another-router-or-network",
+    " (docs/runbooks/move-vms.md#other-addresses). For a node with 'machine': docs/start/machines.md#another-router-or-network",
   ),
   "nodes[].host": otherHost,
   "nodes[].vmId": refused(
@@ -281,7 +281,7 @@ const rules = {
   ),
   "nodes[].machine": refused(
     "volumes cannot move between Proxmox and the disk of a machine",
-    "add another node, or move the cluster (docs/machines.md#move-from-proxmox)",
+    "add another node, or move the cluster (docs/start/machines.md#move-from-proxmox)",
   ),
   "nodes[].machine.mac": otherHardware,
   "nodes[].machine.disk.wwid": otherHardware,
@@ -425,7 +425,7 @@ const rules = {
   ...bucket("vault.snapshots"),
   "vault.csi": {
     ...inPlace,
-    note: "Its removal is refused while a pod mounts secret files (docs/secrets.md#remove-the-driver).",
+    note: "Its removal is refused while a pod mounts secret files (docs/applications/secrets.md#remove-the-driver).",
   },
   "vault.external.url": {
     ...otherEntries,
@@ -490,7 +490,7 @@ const rules = {
   "apps[].image": inPlace,
   "apps[].workloads": {
     ...inPlace,
-    note: "`external` deletes the pods that `hybrid` runs. Volumes, database and secrets stay. The way back has steps (docs/apps.md#return-to-pods-of-the-program).",
+    note: "`external` deletes the pods that `hybrid` runs. Volumes, database and secrets stay. The way back has steps (docs/applications/apps.md#return-to-pods-of-the-program).",
   },
   "apps[].selector": inPlace,
   "apps[].site": {

@@ -47,7 +47,7 @@ const zone = z.strictObject({
     .min(1)
     .optional()
     .describe(
-      "A zone file in BIND format beside the stack file, such as `zones/example.org.zone`. Its records are added to `records` (docs/stack-file.md). Default: none.",
+      "A zone file in BIND format beside the stack file, such as `zones/example.org.zone`. Its records are added to `records` (docs/reference/stack-file.md). Default: none.",
     ),
 });
 
@@ -157,7 +157,7 @@ export const dnsSchema = z.strictObject({
   provider: provider
     .optional()
     .describe(
-      "Cloudflare, or a name server with dynamic updates (docs/dns.md). Needs the secret `dnsToken`. Default: none.",
+      "Cloudflare, or a name server with dynamic updates (docs/applications/dns.md). Needs the secret `dnsToken`. Default: none.",
     ),
   target: addressOrName
     .optional()

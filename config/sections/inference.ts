@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { dnsName } from "./values/formats";
 
-/** A model of Ollama's library with its memory requirements; see docs/inference.md. */
+/** A model of Ollama's library with its memory requirements; see docs/features/inference.md. */
 const model = z.strictObject({
   name: z
     .string()

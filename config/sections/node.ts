@@ -23,13 +23,13 @@ const commonSettings = {
     .boolean()
     .optional()
     .describe(
-      "Whether Talos encrypts the system disk, `local-path` and the volumes of a `machine`, with a key from the machine's UUID (docs/talos.md#encrypted-disks). Default: `false`.",
+      "Whether Talos encrypts the system disk, `local-path` and the volumes of a `machine`, with a key from the machine's UUID (docs/operate/talos.md#encrypted-disks). Default: `false`.",
     ),
   quorumMember: z
     .boolean()
     .optional()
     .describe(
-      "Whether the node runs Vault, Galera and the shared PostgreSQL. Set it only if more nodes have a local-path volume than they need (docs/shapes.md).",
+      "Whether the node runs Vault, Galera and the shared PostgreSQL. Set it only if more nodes have a local-path volume than they need (docs/start/shapes.md).",
     ),
 };
 
@@ -134,7 +134,7 @@ const homeNode = z.strictObject({
   machine: machineSchema
     .optional()
     .describe(
-      "An existing x86-64 machine in place of a VM. `hybrid node add` writes it (docs/machines.md).",
+      "An existing x86-64 machine in place of a VM. `hybrid node add` writes it (docs/start/machines.md).",
     ),
   cores: z.int().min(2).max(512).describe("Virtual CPUs of a VM, or the threads of a machine."),
   memoryMiB: z.int().min(2_048).max(4_194_304).describe("Memory. That of a VM is fully reserved."),

@@ -56,7 +56,7 @@ const cluster = z.strictObject({
     .enum(["vps", "home"])
     .optional()
     .describe(
-      "Site with the majority of the control planes. It runs the operators and the API endpoint (docs/shapes.md). Default: `vps` if a control plane is on a VPS, else `home`.",
+      "Site with the majority of the control planes. It runs the operators and the API endpoint (docs/start/shapes.md). Default: `vps` if a control plane is on a VPS, else `home`.",
     ),
   apiThrough: dnsLabel
     .optional()
@@ -345,7 +345,7 @@ export const helmValuesSchema = (chartNames: readonly string[]) =>
     );
 
 export const appsSchema = (app: typeof appSchema) =>
-  z.array(app).default([]).describe("Applications of your own (docs/apps.md).");
+  z.array(app).default([]).describe("Applications of your own (docs/applications/apps.md).");
 
 /** The sections of the core. `stackSchemaOf` adds those of features. */
 export const settingsSchema = z.strictObject({
@@ -387,7 +387,7 @@ export const settingsSchema = z.strictObject({
   apps: appsSchema(appSchema),
   backup: backupSchema
     .optional()
-    .describe("One bucket for the backups of everything (docs/backups.md). Default: none."),
+    .describe("One bucket for the backups of everything (docs/operate/backups.md). Default: none."),
   appBackups: bucket({ prefix: ownBuckets.volumes.prefix, cron: backupSchedules.volumes })
     .extend({ verifyRuns })
     .optional()
@@ -397,12 +397,12 @@ export const settingsSchema = z.strictObject({
   sharedStorage: sharedStorageSchema
     .optional()
     .describe(
-      "Share for directories with several writers, such as media: on a machine of your own, or an NFS export (docs/apps.md#shared-directories). Default: none.",
+      "Share for directories with several writers, such as media: on a machine of your own, or an NFS export (docs/applications/shares.md). Default: none.",
     ),
   shares: sharesSchema
     .optional()
     .describe(
-      "Further shares by name, each with the keys of `hybrid:sharedStorage`, and with `readOnly: true` if no application may write to it (docs/apps.md#several-exports). Default: none.",
+      "Further shares by name, each with the keys of `hybrid:sharedStorage`, and with `readOnly: true` if no application may write to it (docs/applications/shares.md#several-exports). Default: none.",
     ),
   smtp: smtpSchema
     .optional()

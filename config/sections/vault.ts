@@ -177,12 +177,12 @@ export const vaultSchema = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "Installs the Secrets Store CSI driver on every node, for `secretFiles` of applications (docs/secrets.md). Default: false.",
+      "Installs the Secrets Store CSI driver on every node, for `secretFiles` of applications (docs/applications/secrets.md). Default: false.",
     ),
   external: external
     .optional()
     .describe(
-      "An OpenBao or Vault outside the cluster, in place of the cluster's own (docs/secrets.md). `memoryMiB`, `storage` and `unseal` then have no effect. Default: none.",
+      "An OpenBao or Vault outside the cluster, in place of the cluster's own (docs/applications/secrets.md). `memoryMiB`, `storage` and `unseal` then have no effect. Default: none.",
     ),
   refresh: z
     .strictObject({

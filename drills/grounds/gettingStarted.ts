@@ -17,7 +17,8 @@ type Answers = Readonly<Record<string, string | undefined>>;
 
 const keys = { enter: "\r", down: "\x1b[B", interrupt: "\x03" };
 
-const page = (): string => readFileSync(path.join(root, "docs", "getting-started.md"), "utf8");
+const page = (): string =>
+  readFileSync(path.join(root, "docs", "start", "getting-started.md"), "utf8");
 
 export const blocksOf = (language: string): readonly string[] =>
   [...page().matchAll(new RegExp(`^ *\`\`\`${language}\n([^]*?)^ *\`\`\``, "gm"))].map(

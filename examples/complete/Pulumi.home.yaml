@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=config/stack.schema.json
 # A complete platform at home: three VMs on three Proxmox hosts, with tenants and scale to zero. Keycloak, OpenBao, the
 # certificate authority, monitoring, storage and the models run outside the cluster.
-# docs/examples.md explains it. Edit the lines marked "yours", and every name below example.org.
+# docs/start/shapes.md explains it. Edit the lines marked "yours", and every name below example.org.
 config:
   hybrid:cluster:
     name: k8s

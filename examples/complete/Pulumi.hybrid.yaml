@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=config/stack.schema.json
 # A complete hybrid cluster: two VPS in Hillsboro, three VMs at home, and the services of a household.
-# docs/examples.md explains it. Edit the lines marked "yours", and every name below example.org.
+# docs/start/shapes.md explains it. Edit the lines marked "yours", and every name below example.org.
 config:
   hybrid:cluster:
     name: hybrid

@@ -1,7 +1,7 @@
 import { GpuInference, HybridCluster, Vault } from "hybrid";
 
 const vm = { site: "home", cores: 8, systemDiskGiB: 128 } as const;
-// Yours: docs/inference.md shows how to read them.
+// Yours: docs/features/inference.md shows how to read them.
 const gpu = {
   pciPath: "0000:01:00",
   deviceId: "10de:2b85",

@@ -23,7 +23,7 @@ export const admissionSchema = z
       ),
   })
   .describe(
-    "The API server applies rules of the policy pack to kubectl, Helm and Flux (docs/admission.md).",
+    "The API server applies rules of the policy pack to kubectl, Helm and Flux (docs/features/admission.md).",
   );
 
 export type Admission = z.infer<typeof admissionSchema>;

@@ -6,7 +6,7 @@ import type { Admission } from "./schema";
 import { optIn, warningSuffix } from "./scope";
 
 const effect = "in 'default' and the other reserved namespaces that the platform does not use";
-const page = "docs/admission.md#a-cluster-from-070-or-earlier";
+const page = "docs/features/admission.md#a-cluster-from-070-or-earlier";
 
 /** Tells the owner of an older cluster how to opt in. Only the run that starts the warnings has this note. */
 export function scopeNote(own: Admission, readState: ReadState): string | undefined {

@@ -25,7 +25,7 @@ export const bucketsSchema = z
       .optional()
       .describe("Where it runs. Default: `home` if a home node runs workloads, else `vps`."),
   })
-  .describe("S3 buckets on SeaweedFS, for applications and tenants (docs/buckets.md).");
+  .describe("S3 buckets on SeaweedFS, for applications and tenants (docs/features/buckets.md).");
 
 export type Buckets = z.infer<typeof bucketsSchema>;
 
@@ -33,13 +33,14 @@ export type Buckets = z.infer<typeof bucketsSchema>;
 export const appBucketSchema = z
   .boolean()
   .optional()
-  .describe("`true` gives it an S3 bucket (docs/buckets.md).");
+  .describe("`true` gives it an S3 bucket (docs/features/buckets.md).");
 
 export interface BucketKey {
   readonly bucket?: z.infer<typeof appBucketSchema>;
 }
 
-const steps = "copy the buckets to another server and back (docs/buckets.md#copy-a-bucket)";
+const steps =
+  "copy the buckets to another server and back (docs/features/buckets.md#copy-a-bucket)";
 
 export const refusals = {
   site: { reason: "its volume does not move", steps },

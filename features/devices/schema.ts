@@ -9,7 +9,7 @@ const stick = spelt(
     .string()
     .regex(
       /^\/dev\/serial\/by-id\/usb-[\w#+.:=@-]+$/,
-      "the lasting name of a stick, such as '/dev/serial/by-id/usb-ITead_Sonoff-if00-port0' (docs/devices.md#usb-sticks)",
+      "the lasting name of a stick, such as '/dev/serial/by-id/usb-ITead_Sonoff-if00-port0' (docs/features/devices.md#usb-sticks)",
     ),
   // As `talosctl ls` prints it.
   texts(/^usb-\S+$/, (name) => `/dev/serial/by-id/${name}`),
@@ -35,7 +35,7 @@ export type DeviceKeys = z.infer<z.ZodObject<typeof appKeys>>;
 export const devicesSchema = z
   .strictObject({})
   .describe(
-    "The device plugin for `graphics` and `usb` of applications, which switch it on (docs/devices.md).",
+    "The device plugin for `graphics` and `usb` of applications, which switch it on (docs/features/devices.md).",
   );
 
 export type Devices = z.infer<typeof devicesSchema>;

@@ -114,6 +114,6 @@ export function checkGitops(
   return problems.concat({
     path: "gitops",
     message: `needs Kubernetes ${oldestKubernetes} or newer, got ${version}`,
-    ...textFix("upgrade Kubernetes before you add this section (docs/upgrades.md)"),
+    ...textFix("upgrade Kubernetes before you add this section (docs/operate/upgrades.md)"),
   });
 }

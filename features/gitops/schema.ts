@@ -58,6 +58,6 @@ export const gitopsSchema = z
         "How many claims of the class `shared` can bind, if `hybrid:sharedStorage` is set.",
       ),
   })
-  .describe("Flux applies a Git repository (docs/gitops.md).");
+  .describe("Flux applies a Git repository (docs/features/gitops.md).");
 
 export type Gitops = z.infer<typeof gitopsSchema>;

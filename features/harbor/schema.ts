@@ -19,11 +19,13 @@ export const harborSchema = z
       .optional()
       .describe("Where it runs. Default: `home` if a home node runs workloads, else `vps`."),
   })
-  .describe("Harbor, a registry with a web interface, and a cache for the nodes (docs/harbor.md).");
+  .describe(
+    "Harbor, a registry with a web interface, and a cache for the nodes (docs/features/harbor.md).",
+  );
 
 export type Harbor = z.infer<typeof harborSchema>;
 
-const steps = "replicate the images to another registry and back (docs/harbor.md#move-it)";
+const steps = "replicate the images to another registry and back (docs/features/harbor.md#move-it)";
 
 export const refusals = {
   site: { reason: "its volumes and its database do not move", steps },

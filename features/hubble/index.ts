@@ -20,7 +20,9 @@ export const hubble: Feature<Hubble> = {
           {
             path: "hubble.hostname",
             message: `needs hybrid:login, because the page has no login of its own, got ${formatValue(hostname)}`,
-            ...editFix("add the section hybrid:login (docs/login.md), or remove 'hostname'"),
+            ...editFix(
+              "add the section hybrid:login (docs/features/login.md), or remove 'hostname'",
+            ),
           },
         ],
   plan: lazy(() => planHubble),

@@ -15,7 +15,7 @@ export function missingSecondFactor({ provider, secondFactor }: LoginSettings): 
     {
       path,
       message:
-        "is missing, so a password alone makes an administrator (docs/login.md#second-factor)",
+        "is missing, so a password alone makes an administrator (docs/features/login.md#second-factor)",
       cause: "missing",
       ...changesFix([{ path, value: "admins" }], "accept that with 'secondFactor: optional'"),
     },

@@ -56,7 +56,7 @@ function movedAddresses({ people }: LoginSettings, resources: JsonObject): reado
   return people.flatMap(({ username, email }, index) => {
     const former = deployed.find((entry) => entry[2]?.toLowerCase() === email.toLowerCase())?.[1];
     if (former === undefined || former === username) return [];
-    return `hybrid:login.people[${index}].email: ${formatValue(email)} moves from ${formatValue(former)} to ${formatValue(username)}, which is another account. An application that knows the address can refuse ${username}, as Harbor does, or open the account of ${former}. Fix: keep the user name, or see docs/login.md#change-a-user-name`;
+    return `hybrid:login.people[${index}].email: ${formatValue(email)} moves from ${formatValue(former)} to ${formatValue(username)}, which is another account. An application that knows the address can refuse ${username}, as Harbor does, or open the account of ${former}. Fix: keep the user name, or see docs/features/login.md#change-a-user-name`;
   });
 }
 

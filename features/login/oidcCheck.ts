@@ -29,7 +29,7 @@ function unusedClient(appLogin: LoginOfApp, { title, firstLogin }: ReadyMade): r
     ? "only its own accounts protect it"
     : gate && `only your container ${gate.name} can protect it`;
   const edit = hasOwnOidc(appLogin)
-    ? `use $(OIDC_CLIENT_ID) and the other variables (docs/login.md#oidc) in your settings at hybrid:${appLogin.path}, or write 'login: false'`
+    ? `use $(OIDC_CLIENT_ID) and the other variables (docs/features/login.md#oidc) in your settings at hybrid:${appLogin.path}, or write 'login: false'`
     : `write 'proxy' in place of 'oidc' at hybrid:${path}${hasAccounts ? ", or list the 'redirects' of its OIDC plugin there" : ""}`;
   return [
     {

@@ -23,7 +23,7 @@ export function unrestricted(
 ): readonly Problem[] {
   if (provider === undefined) return [];
   if (provider.restrictedClients?.includes(client)) return [];
-  const atProvider = `add ${client} to hybrid:login.provider.restrictedClients after you have restricted that client at the provider (docs/login.md#restrict-a-client)`;
+  const atProvider = `add ${client} to hybrid:login.provider.restrictedClients after you have restricted that client at the provider (docs/features/login.md#restrict-a-client)`;
   return [
     {
       path,

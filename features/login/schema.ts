@@ -43,7 +43,7 @@ const provider = z.strictObject({
     .array(z.string().trim().min(1))
     .optional()
     .describe(
-      "Ids of the clients that you have restricted to their groups at the provider, such as `app-gitlab`. It only ends the preview's warning (docs/login.md#restrict-a-client).",
+      "Ids of the clients that you have restricted to their groups at the provider, such as `app-gitlab`. It only ends the preview's warning (docs/features/login.md#restrict-a-client).",
     ),
   caFile: rootKeys.caFile,
   ca: z
@@ -97,9 +97,9 @@ export const loginSchema = z
       .optional()
       .describe("Who needs a passkey or a code at Authentik. Default: `optional`, with a warning."),
     people: z.array(person).default([]).describe("People in Authentik."),
-    kubectl: kubectl.prefault({}).describe("`kubectl` by person (docs/kubectl.md)."),
+    kubectl: kubectl.prefault({}).describe("`kubectl` by person (docs/features/kubectl.md)."),
   })
-  .describe("One login for applications, Vault and kubectl (docs/login.md).");
+  .describe("One login for applications, Vault and kubectl (docs/features/login.md).");
 
 export type LoginSettings = z.infer<typeof loginSchema>;
 export type Person = z.infer<typeof person>;
@@ -160,7 +160,7 @@ export const appLoginSchema = z
   )
   .optional()
   .describe(
-    "`oidc` gives it a client of the login. `proxy` puts the login in front of it (docs/login.md).",
+    "`oidc` gives it a client of the login. `proxy` puts the login in front of it (docs/features/login.md).",
   );
 
 export interface LoginKey {

@@ -53,7 +53,7 @@ export const monitoringSchema = z
     logsDays: days.default(7).describe("How long logs are kept."),
     logsGiB: gib().default(10).describe("Size of the volume of the logs."),
   })
-  .describe("Metrics, logs, dashboards and alerts in the cluster (docs/monitoring.md).");
+  .describe("Metrics, logs, dashboards and alerts in the cluster (docs/features/monitoring.md).");
 
 export type Monitoring = z.infer<typeof monitoringSchema>;
 
@@ -71,7 +71,7 @@ export const urlSecrets = {
   heartbeat: "monitoringHeartbeatUrl",
 } as const;
 
-const steps = "start with empty volumes (docs/monitoring.md#switch-it-off)";
+const steps = "start with empty volumes (docs/features/monitoring.md#switch-it-off)";
 
 export const refusals = {
   site: { reason: "volumes stay at their site", steps },

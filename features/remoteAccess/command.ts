@@ -89,7 +89,7 @@ function routerLimits({ own: { endpoint = "" }, settings }: Context): readonly s
   if (topologyOf(settings).entry.nodes[0]?.site !== "home") return [];
   const fix = isIPv4(endpoint) ? "change Endpoint on the device" : "switch the tunnel off and on";
   return [
-    "While its tunnel is on but broken, the device resolves no names (docs/remote-access.md):",
+    "While its tunnel is on but broken, the device resolves no names (docs/features/remote-access.md):",
     `  After your router gets a new public address, ${fix}.`,
     "  In your home network, switch the tunnel off, unless the router has NAT loopback.",
   ];

@@ -58,7 +58,7 @@ export const remoteAccessSchema = z
       .describe("Resolvers for all other names that devices ask for. Default: that of the node."),
     devices: z.array(deviceSchema).default([]).describe("`hybrid device add` writes them."),
   })
-  .describe("WireGuard through the ingress nodes (docs/remote-access.md).");
+  .describe("WireGuard through the ingress nodes (docs/features/remote-access.md).");
 
 export type RemoteAccess = z.infer<typeof remoteAccessSchema>;
 export type Device = z.infer<typeof deviceSchema>;

@@ -15,7 +15,9 @@ export const selfServiceSchema = z
       .default(false)
       .describe("Whether tenants can create a `LoginClient`. Needs Keycloak as `login.provider`."),
   })
-  .describe("Databases, buckets and login clients that tenants create (docs/self-service.md).");
+  .describe(
+    "Databases, buckets and login clients that tenants create (docs/features/self-service.md).",
+  );
 
 export type SelfService = z.infer<typeof selfServiceSchema>;
 

@@ -188,7 +188,11 @@ function versionProblems({ cluster }: Core): readonly Problem[] {
   if (version === undefined || minorDistance(oldestKubernetes, version) >= 0) return [];
   const message = `expected Kubernetes ${oldestKubernetes} or later for Knative, got ${version}`;
   return [
-    { path: "serverless", message, ...textFix("upgrade Kubernetes first (docs/upgrades.md)") },
+    {
+      path: "serverless",
+      message,
+      ...textFix("upgrade Kubernetes first (docs/operate/upgrades.md)"),
+    },
   ];
 }
 

@@ -24,7 +24,9 @@ export const serverlessSchema = z
         "Where Knative runs. Default: at home if the cluster has a worker there, unless an application that uses it or a tenant runs on a VPS.",
       ),
   })
-  .describe("Knative: scale to zero, events, and functions of tenants (docs/serverless.md).");
+  .describe(
+    "Knative: scale to zero, events, and functions of tenants (docs/features/serverless.md).",
+  );
 
 export type Serverless = z.infer<typeof serverlessSchema>;
 
@@ -56,7 +58,7 @@ export const appKeys = {
     .boolean()
     .optional()
     .describe(
-      "`true` stops its pods while it gets no requests, and starts one for the next request. `replicas` is then the maximum (docs/serverless.md). Default: false.",
+      "`true` stops its pods while it gets no requests, and starts one for the next request. `replicas` is then the maximum (docs/features/serverless.md). Default: false.",
     ),
   subscribe: subscriptions
     .optional()

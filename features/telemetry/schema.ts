@@ -18,7 +18,9 @@ export const telemetrySchema = z
         "The site that connects to the endpoint. Default: `home` if a home node runs workloads, else `vps`.",
       ),
   })
-  .describe("Sends metrics, logs, events and traces to a store outside (docs/monitoring.md).");
+  .describe(
+    "Sends metrics, logs, events and traces to a store outside (docs/features/monitoring.md).",
+  );
 
 export type Telemetry = z.infer<typeof telemetrySchema>;
 

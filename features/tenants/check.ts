@@ -88,7 +88,8 @@ function gitlabProblems(
   const group = gitlabGroupOf(gitlab);
   if (group !== undefined && otherForges.test(group.origin)) {
     const message = `expected a group of GitLab, got ${formatValue(gitlab)}; no agent can connect there`;
-    const edit = "replace it by 'git: {url: <repository>}', which Flux applies (docs/tenants.md)";
+    const edit =
+      "replace it by 'git: {url: <repository>}', which Flux applies (docs/features/tenants.md)";
     return [{ ...problem(`${path}.gitlab`, message, edit), isWarning: true }];
   }
   if (group !== undefined) {
@@ -112,7 +113,7 @@ function gitProblems({ path, git }: Entry, enabled: readonly string[]): readonly
     problem(
       `${path}.git`,
       message,
-      "add hybrid:gitops with a repository of your own (docs/gitops.md)",
+      "add hybrid:gitops with a repository of your own (docs/features/gitops.md)",
     ),
   ];
 }
@@ -160,7 +161,7 @@ function versionProblems({ cluster }: Core): readonly Problem[] {
   const version = cluster?.kubernetesVersion;
   if (version === undefined || minorDistance(oldestKubernetes, version) >= 0) return [];
   const message = `needs Kubernetes ${oldestKubernetes} or newer, got ${version}`;
-  const fix = textFix("upgrade Kubernetes before you add this section (docs/upgrades.md)");
+  const fix = textFix("upgrade Kubernetes before you add this section (docs/operate/upgrades.md)");
   return [{ path: "tenants", message, ...fix }];
 }
 

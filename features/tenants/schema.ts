@@ -86,7 +86,9 @@ const tenantSchema = z.strictObject({
 
 export const tenantsSchema = z
   .array(tenantSchema)
-  .describe("Other people on the cluster, each in an isolated namespace (docs/tenants.md).");
+  .describe(
+    "Other people on the cluster, each in an isolated namespace (docs/features/tenants.md).",
+  );
 
 export type TenantSettings = z.infer<typeof tenantSchema>;
 export type Tenants = readonly TenantSettings[];

@@ -99,7 +99,9 @@ function fixFor(
   const app = appOf(resource);
   const hasVolumes = (known(() => volumesOf(workload, inputs))?.value.length ?? 0) > 0;
   if (app) {
-    const move = hasVolumes ? "; for a deployed one, see docs/apps.md#move-or-shrink-volumes" : "";
+    const move = hasVolumes
+      ? "; for a deployed one, see docs/applications/apps.md#move-or-shrink-volumes"
+      : "";
     return `set \`site: ${site}\` of the application '${toText(app["app"])}'${move}.`;
   }
   if (workload.chart === undefined && isOfPlatform(resource))

@@ -5,7 +5,7 @@ import { proxmoxError } from "./home";
 /** Setting with the privileges on `/` of the owner's accounts, as `readonly string[]`. */
 export const ownerPrivilegesSetting = "proxmox.ownerPrivileges";
 
-/** Privileges of the role in docs/production.md. */
+/** Privileges of the role in docs/start/production.md. */
 export const ownerPrivileges: readonly string[] = [
   "VM.Allocate",
   "VM.Audit",

@@ -173,7 +173,7 @@ describe("a disk with files", () => {
     );
     expect([code, text]).toEqual([2, example]);
     expect(stderr).toContain(cause);
-    expect(stderr).toContain("docs/machines.md#files-on-another-file-system");
+    expect(stderr).toContain("docs/start/machines.md#files-on-another-file-system");
   });
 
   it("takes the place of a missing disk only by its name, and leads to the restore", async () => {

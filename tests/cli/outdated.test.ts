@@ -175,7 +175,7 @@ Not compared
 
 Up to date: shop
 
-To update: hybrid app update (docs/updates.md)`,
+To update: hybrid app update (docs/operate/updates.md)`,
     });
     expect(requests.filter((line) => line.startsWith("/token"))).toHaveLength(4);
   });
@@ -201,7 +201,7 @@ Not compared
 
 Up to date: same
 
-To update: hybrid app update <app> (docs/updates.md)`,
+To update: hybrid app update <app> (docs/operate/updates.md)`,
     });
     expect(JSON.parse((await outdated(images, ["moved", "--json"])).text)).toMatchObject([
       { state: "outdated", next: `${host()}/web:latest@${latest}` },

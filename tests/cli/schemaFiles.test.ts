@@ -15,19 +15,21 @@ it.each(Object.entries(files))("%s equals the output of 'make schema'", (name, t
 });
 
 it("the reference describes every key of the stack file", () => {
-  const reference = files["docs/configuration.md"] ?? "";
+  const reference = files["docs/reference/configuration.md"] ?? "";
   const undescribed = [...reference.matchAll(/^\| `([^|]*)` \|\s*\|/gm)];
   expect(undescribed.map(([, key]) => key)).toEqual([]);
 });
 
 it("the reference describes every section", () => {
-  expect(files["docs/configuration.md"]?.match(/^## hybrid:\w+(?=\n\n(\n|```))/gm)).toBeNull();
+  expect(
+    files["docs/reference/configuration.md"]?.match(/^## hybrid:\w+(?=\n\n(\n|```))/gm),
+  ).toBeNull();
 });
 
 it.each(Object.entries(stackSchemaOf(features).sections.shape))(
   "the example of %s matches the schema",
   (key, schema) => {
-    const blocks = (files["docs/configuration.md"] ?? "").split(/```(?:yaml)?\n/);
+    const blocks = (files["docs/reference/configuration.md"] ?? "").split(/```(?:yaml)?\n/);
     const example = blocks.find((block) => block.startsWith(`hybrid:${key}:`)) ?? "";
     const value = valueAt(parse(example) as Json, `hybrid:${key}`);
     expect(value).toBeDefined();
@@ -37,33 +39,33 @@ it.each(Object.entries(stackSchemaOf(features).sections.shape))(
 
 it("the reference has a row for each meaning of a key", () => {
   for (const key of ["unseal.region (by: gcpckms)", "proxy.limits (kind: caddy)"]) {
-    expect(files["docs/configuration.md"]).toContain(key);
+    expect(files["docs/reference/configuration.md"]).toContain(key);
   }
 });
 
 it("the reference marks a map of some variants, and not its keys", () => {
   for (const key of ["proxy.limits (kind: nginx or oauth2-proxy)", "proxy.limits.burst"]) {
-    expect(files["docs/configuration.md"]).toContain(`| \`${key}\` |`);
+    expect(files["docs/reference/configuration.md"]).toContain(`| \`${key}\` |`);
   }
 });
 
 it("the reference marks no key of a map that has no selector", () => {
-  expect(files["docs/configuration.md"]).toContain(
+  expect(files["docs/reference/configuration.md"]).toContain(
     "| `[].metrics.port` | Port that serves them. | 1 to 65535 | required |",
   );
-  expect(files["docs/configuration.md"]).toContain(
+  expect(files["docs/reference/configuration.md"]).toContain(
     "| `[].subscribe[].type` | The attribute `type` of the events. | string |  |",
   );
 });
 
 it("the reference moves a default from the description to its column", () => {
-  expect(files["docs/configuration.md"]).toContain(
+  expect(files["docs/reference/configuration.md"]).toContain(
     "| `[].cpuCores` | CPU request. | 0.001 to 64 | 0.05 |",
   );
 });
 
 it("the reference states a meaning once, and keeps the defaults that differ", () => {
-  const reference = files["docs/configuration.md"] ?? "";
+  const reference = files["docs/reference/configuration.md"] ?? "";
   const meanings = [...reference.matchAll(/^\| `[^|]+ \| (?!As in )(.+?) \|/gm)].map(
     ([, text]) => text,
   );
@@ -95,14 +97,14 @@ describe("with features", () => {
     "| `[].ledger` |",
     "| `wikiToken` | For `wiki`. Token of the administrator. |",
   ])("the reference contains %j", (text) => {
-    expect(generated["docs/configuration.md"]).toContain(text);
+    expect(generated["docs/reference/configuration.md"]).toContain(text);
   });
 
   it("an example with a margin of its own gets the same indentation", () => {
     const example = "\n    sizeGiB: 20\n    release: |\n      a\n\n      b\n  ";
-    expect(generatedFiles({ ledger: { ...ledger, example } })["docs/configuration.md"]).toContain(
-      "hybrid:ledger:\n  sizeGiB: 20\n  release: |\n    a\n\n    b\n```",
-    );
+    expect(
+      generatedFiles({ ledger: { ...ledger, example } })["docs/reference/configuration.md"],
+    ).toContain("hybrid:ledger:\n  sizeGiB: 20\n  release: |\n    a\n\n    b\n```");
   });
 
   it("the editor schema has their sections, charts and secrets", () => {

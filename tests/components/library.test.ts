@@ -241,10 +241,13 @@ describe("a message for settings in code", () => {
   });
 
   it.each([
-    ["Fix: hybrid upgrade --stack prod", "for 'hybrid upgrade', see docs/components.md#upgrade"],
+    [
+      "Fix: hybrid upgrade --stack prod",
+      "for 'hybrid upgrade', see docs/pulumi/components.md#upgrade",
+    ],
     [
       "the whole value that 'hybrid node add' prints",
-      "for 'hybrid node', see docs/components.md#without-the-command",
+      "for 'hybrid node', see docs/pulumi/components.md#without-the-command",
     ],
     ["add it to hybrid:nodes, not to hybrid:policy", "hybrid:nodes is settings.nodes"],
   ])("keeps the text %s, and adds one note", async (text, note) => {

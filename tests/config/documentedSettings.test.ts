@@ -7,7 +7,7 @@ import { validate } from "../../config/validate";
 import { features } from "../../features";
 
 const textOf = (name: string): string => readFileSync(path.join(root, "docs", name), "utf8");
-const page = textOf("shapes.md");
+const page = textOf("start/shapes.md");
 
 /** The numbers in the row of the section "Memory" that starts with this cell. */
 function numbersOf(firstCell: string): readonly number[] {
@@ -39,18 +39,24 @@ it.each([
     "and Jellyfin and monitoring",
     { login, monitoring: {}, apps: appsOf("vaultwarden", "immich", "nextcloud", "jellyfin") },
   ],
-])("docs/shapes.md has the least memory that the checks accept in the row '%s'", (row, added) => {
-  for (const [column, shape] of ["one-vm", "hybrid"].entries()) {
-    const memoryGiB = numbersOf(row)[column] ?? 0;
-    expect(problemsWith(shape, added, memoryGiB)).toEqual([]);
-    expect(problemsWith(shape, added, memoryGiB - 1)).not.toEqual([]);
-  }
-});
+])(
+  "docs/start/shapes.md has the least memory that the checks accept in the row '%s'",
+  (row, added) => {
+    for (const [column, shape] of ["one-vm", "hybrid"].entries()) {
+      const memoryGiB = numbersOf(row)[column] ?? 0;
+      expect(problemsWith(shape, added, memoryGiB)).toEqual([]);
+      expect(problemsWith(shape, added, memoryGiB - 1)).not.toEqual([]);
+    }
+  },
+);
 
-it.each(["one-vm", "hybrid", "entry", "home"])("docs/shapes.md has the VMs of %s", (shape) => {
-  const vms = new StackDocument(shape).nodesAt("home");
-  expect(numbersOf(`\`${shape}\``)).toEqual(vms.map(({ memoryMiB }) => memoryMiB / 1_024));
-});
+it.each(["one-vm", "hybrid", "entry", "home"])(
+  "docs/start/shapes.md has the VMs of %s",
+  (shape) => {
+    const vms = new StackDocument(shape).nodesAt("home");
+    expect(numbersOf(`\`${shape}\``)).toEqual(vms.map(({ memoryMiB }) => memoryMiB / 1_024));
+  },
+);
 
 /** The YAML blocks of a page as sections. A later one replaces the same section of an earlier one. */
 function sectionsOf(name: string): Readonly<Record<string, unknown>> {
@@ -62,10 +68,10 @@ function sectionsOf(name: string): Readonly<Record<string, unknown>> {
   );
 }
 
-it.each(["getting-started.md", "everyday.md"])(
+it.each(["start/getting-started.md", "operate/everyday.md"])(
   "the edits of docs/%s pass the checks on one VM, without a warning",
   (name) => {
-    const edits = { ...sectionsOf("getting-started.md"), ...sectionsOf(name) };
+    const edits = { ...sectionsOf("start/getting-started.md"), ...sectionsOf(name) };
     const { problems, warnings } = validate(
       { ...new StackDocument("one-vm").sections, ...edits },
       features,
@@ -76,10 +82,10 @@ it.each(["getting-started.md", "everyday.md"])(
 );
 
 it.each([
-  ["network.md", "nas"],
-  ["home-access.md", "adguard"],
+  ["operate/network.md", "nas"],
+  ["applications/home-access.md", "adguard"],
 ])("the application of docs/%s named '%s' passes the checks on one VM", (source, name) => {
-  const edits = { ...sectionsOf("getting-started.md"), apps: sectionsOf(source)["apps"] };
+  const edits = { ...sectionsOf("start/getting-started.md"), apps: sectionsOf(source)["apps"] };
   const { problems, warnings } = validate(
     { ...new StackDocument("one-vm").sections, ...edits },
     features,

@@ -12,12 +12,14 @@ const markdownIn = (directory: string): readonly string[] =>
 
 const pages = [
   "README.md",
-  "docs/production.md",
-  "docs/operations.md",
-  "docs/apps.md",
-  "docs/registry.md",
+  "docs/start/production.md",
+  "docs/pulumi/plain-pulumi.md",
+  "docs/operate/operations.md",
+  "docs/applications/apps.md",
+  "docs/applications/shares.md",
+  "docs/applications/registry.md",
   ...markdownIn("docs/runbooks"),
-  ...markdownIn("docs/ci"),
+  ...markdownIn("docs/pulumi/ci"),
 ];
 const documented = pages.flatMap((page) => {
   const text = readFileSync(path.join(root, page), "utf8");

@@ -88,8 +88,8 @@ describe("the production program", () => {
     for (const text of patches) expect(text).toMatch(/allowDownPeerBypass: (true|false)/);
   });
 
-  it("protects exactly the resources that docs/plan-guard.md lists", () => {
-    const listed = readFileSync(path.join(root, "docs", "plan-guard.md"), "utf8")
+  it("protects exactly the resources that docs/pulumi/plan-guard.md lists", () => {
+    const listed = readFileSync(path.join(root, "docs", "pulumi", "plan-guard.md"), "utf8")
       .split("\n")
       .flatMap((line) => {
         const [, type, names = ""] = /^\| `(.+?)` +\| (.+?) +\|/.exec(line) ?? [];

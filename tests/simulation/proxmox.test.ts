@@ -178,8 +178,8 @@ it("checks a PCI mapping when a VM starts", async () => {
 });
 
 describe("the role of the program's API token", () => {
-  it("has the privileges in docs/production.md", () => {
-    const readme = readFileSync(path.resolve(__dirname, "../../docs/production.md"), "utf8");
+  it("has the privileges in docs/start/production.md", () => {
+    const readme = readFileSync(path.resolve(__dirname, "../../docs/start/production.md"), "utf8");
     const [, command = ""] = /pveum role add hybrid --privs "([^"]+)"/.exec(readme) ?? [];
     expect(new Set(command.split(/[\s\\]+/))).toEqual(new Set(ownerPrivileges));
   });

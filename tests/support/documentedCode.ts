@@ -46,7 +46,7 @@ export function documentedCustomFolder(): Readonly<Record<string, string>> {
 }
 
 /** The program of a page that uses the components alone. */
-export function documentedProgram(page = "docs/custom-code.md"): string {
+export function documentedProgram(page = "docs/pulumi/custom-code.md"): string {
   const text = readFileSync(path.join(root, page), "utf8");
   const [, code] = /^```ts title=index\.ts\n([^]*?)^```$/m.exec(text) ?? [];
   if (code === undefined) throw new Error(`${page}: has no example of index.ts`);

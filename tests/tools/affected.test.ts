@@ -75,7 +75,7 @@ describe("the selection", () => {
     ["cli/a.ts", "cli process text listing lab"],
     ["features/a/lab.ts", "text listing lab"],
     ["features/a/drill/main.ts", "text listing"],
-    ["docs/ci/deploy.yml", "page listing"],
+    ["docs/pulumi/ci/deploy.yml", "page listing"],
     ["policies/README.md", "page listing"],
     [fileOf("config"), "config listing"],
     [fileOf("deleted"), "listing"],

@@ -78,31 +78,69 @@ it("the owners' manual links only to files of the package", () => {
   expect(outside).toEqual([]);
 });
 
-it("the index of the manual links to each of its pages", () => {
-  const linked = ownLinksOf("docs/README.md").map((link) =>
-    path.join("docs", link.replace(/#.*/, "")),
-  );
-  const unlisted = pages.filter((page) => path.dirname(page) === "docs" && !linked.includes(page));
-  expect(unlisted.filter((page) => page !== "docs/README.md")).toEqual([]);
+/** The pages that a page links to, as paths from the root. */
+const linkedFrom = (page: string): readonly string[] =>
+  ownLinksOf(page)
+    .map((link) => link.replace(/#.*/, ""))
+    .filter((file) => file !== "")
+    .map((file) => path.join(path.dirname(page), file));
+
+/** A page at the top of `docs/` only keeps a former path working. */
+const isPointer = (page: string): boolean =>
+  path.dirname(page) === "docs" && page !== "docs/README.md";
+
+const sources = files.filter(
+  (file) =>
+    /\.(ts|js|py|sh|ya?ml)$|^Makefile$/.test(file) && !file.startsWith("tests/compatibility/"),
+);
+const pathsNamedIn = (file: string): readonly string[] =>
+  captures(textOf(file), /\b(docs\/[\w/-]+\.md\b(?:#[\w-]+)?)/g);
+
+it("the index of the manual or of the runbooks links to each page", () => {
+  const linked = ["docs/README.md", "docs/runbooks/README.md"].flatMap((index) => [
+    index,
+    ...linkedFrom(index),
+  ]);
+  const manual = pages.filter((page) => page.startsWith("docs/") && !isPointer(page));
+  expect(manual.filter((page) => !linked.includes(page))).toEqual([]);
 });
 
 it("messages and comments name only pages and sections that exist", () => {
-  const sources = files.filter(
-    (file) =>
-      /\.(ts|js|sh|ya?ml)$|^Makefile$/.test(file) && !file.startsWith("tests/compatibility/"),
-  );
   const missing = sources.flatMap((file) =>
-    captures(textOf(file), /\b(docs\/[\w/-]+\.md\b(?:#[\w-]+)?)/g)
+    pathsNamedIn(file)
       .filter((link) => isBroken("README.md", link))
       .map((link) => `${file}: ${link}`),
   );
   expect(missing).toEqual([]);
 });
 
-it("the pages and sections that the messages of releases name keep their paths", () => {
-  const named = textOf("tests/compatibility/manual.txt").match(/^docs\/.+/gm) ?? [];
-  expect(named.length).toBeGreaterThan(100);
-  expect(named.filter((link) => isBroken("README.md", link))).toEqual([]);
+describe("the paths in an owner's files and in deployed objects", () => {
+  const frozen = captures(textOf("tests/compatibility/manual.txt"), /^(docs\/.+)/gm);
+
+  it("keep working", () => {
+    expect(frozen).toContain("docs/runbooks/vault.md");
+    expect(frozen.filter((link) => isBroken("README.md", link))).toEqual([]);
+  });
+
+  it("are the only ones that have a pointer", () => {
+    const frozenPages = frozen.map((link) => link.replace(/#.*/, ""));
+    expect(pages.filter((page) => isPointer(page) && !frozenPages.includes(page))).toEqual([]);
+  });
+});
+
+describe("a pointer to a moved page", () => {
+  it("is linked from no page", () => {
+    expect(pages.filter((page) => linkedFrom(page).some(isPointer))).toEqual([]);
+  });
+
+  it("is named only by sources whose text is deployed", () => {
+    expect(sources.filter((file) => pathsNamedIn(file).some(isPointer)).toSorted()).toEqual([
+      "catalog/apps/nextcloud.ts",
+      "components/apps/databaseCopy.sh",
+      "features/login/authentik/apply.py",
+      "features/postgres/plan.ts",
+    ]);
+  });
 });
 
 it("the newest release in the changelog has the number in package.json", () => {

@@ -41,7 +41,9 @@ describe("a version that is pinned in two places is the same", () => {
 
   it("for BuildKit in the template of tenants, and in its drill", () => {
     const version = required("buildkit", "github.com/moby/buildkit");
-    expect(text("docs/ci/gitlab-tenant.yml")).toContain(`moby/buildkit:v${version}-rootless`);
+    expect(text("docs/pulumi/ci/gitlab-tenant.yml")).toContain(
+      `moby/buildkit:v${version}-rootless`,
+    );
   });
 
   it("for the talosctl that is built, and the format of machine configs", () => {

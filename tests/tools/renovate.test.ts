@@ -127,7 +127,7 @@ it("finds the Keycloak of the drill", () => {
 });
 
 it("reads every package.json, go.mod and pipeline", () => {
-  const files = filesLike("{**/package.json,**/go.mod,docs/ci/*.yml,.github/workflows/*}");
+  const files = filesLike("{**/package.json,**/go.mod,docs/pulumi/ci/*.yml,.github/workflows/*}");
   expect(files).toEqual(
     expect.arrayContaining(["tools/go/helm/go.mod", ".github/workflows/change.yml"]),
   );
@@ -142,7 +142,7 @@ it("updates every Go module that a tool is built from", () => {
   expect(tools.filter(isDisabled)).toEqual([]);
 });
 
-it.each(filesLike("{Makefile,Pulumi.{lab,prod}.yaml,tools/**/*.{sh,mk},docs/ci/*.yml}"))(
+it.each(filesLike("{Makefile,Pulumi.{lab,prod}.yaml,tools/**/*.{sh,mk},docs/pulumi/ci/*.yml}"))(
   "finds every version in %s",
   (file) => {
     const code = projectText(file)

@@ -62,8 +62,8 @@ describe.each(files)("%s", (file) => {
     expect(text).not.toContain("continue-on-error");
   });
 
-  it("uses only GitHub's own actions, in the versions of docs/ci", () => {
-    const ofOwners = actionsIn("docs/ci/github-offline.yml");
+  it("uses only GitHub's own actions, in the versions of docs/pulumi/ci", () => {
+    const ofOwners = actionsIn("docs/pulumi/ci/github-offline.yml");
     const others = actionsIn(file).filter((action) => !ofOwners.includes(action));
     expect(others.filter((action) => !/^actions\/upload-artifact@v\d+$/.test(action))).toEqual([]);
   });

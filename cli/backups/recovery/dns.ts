@@ -36,7 +36,8 @@ export const dnsStore: Store = {
   title: "DNS database",
   users: [],
   job: `${dnsNamespace}/${dnsBackupJob}`,
-  afterSkip: "dns: signed zones have new keys. Give the registrar their DS records (docs/dns.md)",
+  afterSkip:
+    "dns: signed zones have new keys. Give the registrar their DS records (docs/applications/dns.md)",
   owns: (claim) => namespaceOf(claim) === dnsNamespace,
   list: (context) => timedFiles(context, context.settings.dns.backup, dumpSuffix),
   restore: async (context, { id }, log) => {

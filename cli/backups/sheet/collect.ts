@@ -78,7 +78,7 @@ export async function collectSheet(context: StateSource, identityFile: string): 
       `${path.relative(directory, identityFile)}: has no identity of a recipient in backup.yaml. Fix: write one on the sheet, or use --identity <file>`,
     bucket === undefined &&
       (path.isAbsolute(remote ?? "")
-        ? `the backups are only in the folder ${remote ?? ""}, and the sheet is of no use without it. Fix: set hybrid:backup (docs/backups.md)`
+        ? `the backups are only in the folder ${remote ?? ""}, and the sheet is of no use without it. Fix: set hybrid:backup (docs/operate/backups.md)`
         : "the login of the remote is not on the sheet. Fix: keep its section of 'rclone config show' with it"),
     (source === "" || /^(file:|[./])/.test(source)) &&
       `hybrid ${version} was not installed from a URL. Fix: keep a copy of it with the sheet`,

@@ -16,6 +16,6 @@ export function nodeAdvisory(
   if (safe === undefined || !isBefore(release, safe)) return undefined;
   return {
     seen: `${release} has known vulnerabilities`,
-    fix: `install Node.js ${safe} or newer (docs/tools.md#your-machine)`,
+    fix: `install Node.js ${safe} or newer (docs/start/tools.md#your-machine)`,
   };
 }

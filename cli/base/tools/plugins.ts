@@ -86,7 +86,7 @@ function failureText(subject: string, error: unknown): string {
     error instanceof DownloadError
       ? "check the network and https_proxy, or set RELEASE_MIRROR"
       : "check that no proxy or mirror replaces the download, and the free space in ~/.pulumi";
-  return `${subject}: ${messageOf(error)}. Fix: ${fix} (docs/tools.md#provider-plugins)`;
+  return `${subject}: ${messageOf(error)}. Fix: ${fix} (docs/start/tools.md#provider-plugins)`;
 }
 
 /** Installs the missing provider plugins. After a failure, it goes on with the others. */

@@ -109,7 +109,7 @@ async function firstLoginOfApp(
       : undefined,
     hasLogin
       ? note?.replaceAll("<name>", name)
-      : "The cluster has created no account in it: see docs/ready-made.md.",
+      : "The cluster has created no account in it: see docs/applications/ready-made.md.",
   ].filter((sentence) => sentence !== undefined);
   const ownOrigin = scalesToZero(entry) ? `http://${name}.${name}` : "http://localhost:8080";
   const origin = hostname === undefined ? (inLan[0] ?? ownOrigin) : `https://${hostname}`;

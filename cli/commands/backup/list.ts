@@ -44,7 +44,7 @@ export function listScreen(
   return [...(listed.length > 0 ? [body] : []), ...gapLines(gaps)].join("\n").replace(/^\n/, "");
 }
 
-/** The result of `--json`. docs/restore.md describes it. */
+/** The result of `--json`. docs/operate/restore.md describes it. */
 export const listDocument = (listed: readonly Listed[], gaps: readonly Gap[]) => ({
   data: listed.map(({ holder: { owner, kind, name, isContinuous = false }, result, error }) => ({
     owner,

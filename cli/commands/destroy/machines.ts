@@ -46,7 +46,7 @@ export async function silentMachines(
 }
 
 export const notResetText = ({ name, address }: OwnMachines[number]): string =>
-  `${name} does not answer at ${address}, so it is not reset, and keeps the keys of the cluster. Start it, and run 'hybrid destroy' again. A worker answers only while a control plane runs (docs/machines.md#the-life-of-a-machine)`;
+  `${name} does not answer at ${address}, so it is not reset, and keeps the keys of the cluster. Start it, and run 'hybrid destroy' again. A worker answers only while a control plane runs (docs/start/machines.md#the-life-of-a-machine)`;
 
 /**
  * Resets all machines first, and then waits: without a control plane, the API of a worker does not last.

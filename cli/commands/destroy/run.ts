@@ -295,7 +295,7 @@ async function report(
   const onMachines = (destruction.machines ?? []).map((machine) =>
     silent.includes(machine)
       ? `warning: ${notResetText(machine)}`
-      : `${machine.name} keeps Talos and the volumes of its applications. To erase them: docs/machines.md#erase-a-disk`,
+      : `${machine.name} keeps Talos and the volumes of its applications. To erase them: docs/start/machines.md#erase-a-disk`,
   );
   const hasVendors =
     accounts.vps !== undefined || accounts.home !== undefined || onMachines.length === 0;

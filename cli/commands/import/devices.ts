@@ -24,4 +24,4 @@ export function devicesOf(draft: AppDraft): DeviceKeys {
 }
 
 export const otherDevice =
-  "set 'graphics' or 'usb' (docs/devices.md), or 'devices' with 'podSecurity: privileged'";
+  "set 'graphics' or 'usb' (docs/features/devices.md), or 'devices' with 'podSecurity: privileged'";

@@ -36,7 +36,7 @@ const reasons: Readonly<Record<string, string>> = {
   cpus: "applications have no CPU limit. 'cpuCores' reserves a share",
   "deploy.replicas": "'replicas' applies to all containers of the application",
   "deploy.restart_policy": restarts,
-  "deploy.update_config": "'hybrid up' replaces the pods in its own way (docs/updates.md)",
+  "deploy.update_config": "'hybrid up' replaces the pods in its own way (docs/operate/updates.md)",
   "deploy.resources.limits.cpus": "applications have no CPU limit",
   "deploy.resources.reservations.cpus": "set 'cpuCores'",
   "deploy.resources.reservations.devices": "set 'gpu: true' if a node has a GPU",

@@ -81,7 +81,7 @@ function linesOf(app: ImportedApp): readonly string[] {
   const hostname = pod.hostnames[0] ?? `${pod.name}.example.org`;
   const isAtHome = entry["site"] === "home" && entryOf({ use: readyMade })?.database !== undefined;
   const proposal = [
-    "A ready-made application can replace this entry, with safe defaults (docs/ready-made.md):",
+    "A ready-made application can replace this entry, with safe defaults (docs/applications/ready-made.md):",
     `- { use: ${readyMade}, hostname: ${hostname}${isAtHome ? ", database: { site: home }" : ""} }`,
   ];
   const remarks = [

@@ -12,7 +12,11 @@ export function urlIn(answer: string): string {
 
 const choices = [
   { value: "ntfy", label: "The app ntfy on my phone", hint: "takes 300 MiB, and a volume" },
-  { value: "none", label: "Nobody", hint: "docs/monitoring.md also has e-mail and webhooks" },
+  {
+    value: "none",
+    label: "Nobody",
+    hint: "docs/features/monitoring.md also has e-mail and webhooks",
+  },
 ];
 
 /** Offers `hybrid:monitoring` with alerts alone. @returns the URLs, by the names of their secrets */
@@ -35,7 +39,7 @@ export async function askAlerts(
     dialog.say("Subscribe to a new topic in the app. Whoever knows its name can read the alerts.");
   });
   if (ntfy === "") {
-    dialog.say("No alerts. To add them later: docs/monitoring.md#alerts-alone");
+    dialog.say("No alerts. To add them later: docs/features/monitoring.md#alerts-alone");
     return {};
   }
   const explain = (): void => {

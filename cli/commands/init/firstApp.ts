@@ -38,7 +38,7 @@ export async function askFirstApp(interview: Interview, document: StackDocument)
         hint: `${purpose}${tested ? "" : "; never started in a test"}`,
       };
     });
-  const none = { value: "none", label: "None", hint: "docs/ready-made.md lists all" };
+  const none = { value: "none", label: "None", hint: "docs/applications/ready-made.md lists all" };
   const offered = choices[0]?.value ?? none.value;
   const use = await interview.choice("app", [...choices, none], { offered });
   if (!isNone(use)) document.set(["apps"], [lanApp(use as ReadyMadeName, sections)]);

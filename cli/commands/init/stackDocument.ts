@@ -149,7 +149,7 @@ export class StackDocument {
       path.relative(directory, path.join(packageDirectory, file));
     return [
       `# yaml-language-server: $schema=${inPackage("config/stack.schema.json")}`,
-      `# ${inPackage("docs/configuration.md")} lists every key. 'hybrid preview' checks this file.`,
+      `# ${inPackage("docs/reference/configuration.md")} lists every key. 'hybrid preview' checks this file.`,
       ...(secrets
         ? []
         : [

@@ -64,7 +64,7 @@ export function suggestedApps(sections: Sections): readonly string[] {
   }
   if (apps.length === 0) return [];
   return [
-    "  # To add applications, remove the # from the next lines, and run 'hybrid up'. docs/ready-made.md lists all.",
+    "  # To add applications, remove the # from the next lines, and run 'hybrid up'. docs/applications/ready-made.md lists all.",
     // No space follows the sign, so its removal leaves the right indentation.
     ...(written.length > 0 ? [] : ["  #hybrid:apps:"]),
     ...apps.map((app) => `  #  - ${lineOf(app)}`),
@@ -81,7 +81,7 @@ export function suggestedLogin(sections: Sections): readonly string[] {
   };
   if (!validate({ ...sections, login }, features).settings) return [];
   return [
-    "  # One login for applications and kubectl, with a second factor for administrators: docs/login.md",
+    "  # One login for applications and kubectl, with a second factor for administrators: docs/features/login.md",
     `  #hybrid:login: ${lineOf(login)}`,
   ];
 }

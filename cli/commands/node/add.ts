@@ -127,7 +127,7 @@ function refuseOptions(options: Options, isNode: boolean): void {
   if (flag !== undefined && isNode)
     throw new UsageError(
       `--${flag}: is for a machine in maintenance mode, got a running node`,
-      "remove the option, or follow docs/machines.md#other-hardware",
+      "remove the option, or follow docs/start/machines.md#other-hardware",
     );
   if (flag !== undefined)
     throw new UsageError(
@@ -224,7 +224,7 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
       index < 0
         ? `Add this node to ${file}?`
         : `Replace the entry of ${former.name ?? ""} in ${file}?`,
-    next: `hybrid up --stack ${stack}${index < 0 ? "" : ". If the node was deployed: 'hybrid replace-node' or 'hybrid restore' (docs/machines.md#other-hardware)"}`,
+    next: `hybrid up --stack ${stack}${index < 0 ? "" : ". If the node was deployed: 'hybrid replace-node' or 'hybrid restore' (docs/start/machines.md#other-hardware)"}`,
   });
   const keys = hardware.isNode ? await credentials() : undefined;
   const target = keys && { node: former as MachineNode, hardware, shares, credentials: keys };
@@ -236,7 +236,9 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
     ].flat();
     const unused = extensionsFor(hardware).filter((name) => !present.includes(name));
     if (unused.length > 0)
-      terminal.print(`Its hardware can use ${unused.join(", ")}: docs/machines.md#extensions`);
+      terminal.print(
+        `Its hardware can use ${unused.join(", ")}: docs/start/machines.md#extensions`,
+      );
     terminal.print("Nothing was changed. To add a disk, run the command again with its option.");
     return exitCodes.success;
   }

@@ -65,7 +65,7 @@ export function joinRefusal(
   return undefined;
 }
 
-export const copyFiles = "docs/machines.md#files-on-another-file-system";
+export const copyFiles = "docs/start/machines.md#files-on-another-file-system";
 
 export function diskLines(running: RunningNode): readonly string[] {
   const linesOf = (disk: Disk): readonly string[] => {

@@ -66,6 +66,6 @@ export function outdatedReport(results: readonly PinResult[]): string {
     ...titledTable("Not compared", withReason(inState("unordered"))),
     ...titledTable("Not checked", withReason(inState("unknown"))),
     ...(current.length === 0 ? [] : [`Up to date: ${current.map(nameOf).join(", ")}`]),
-    ...(steps.length === 0 ? [] : [`To update: ${command} (docs/updates.md)`]),
+    ...(steps.length === 0 ? [] : [`To update: ${command} (docs/operate/updates.md)`]),
   ].join("\n\n");
 }

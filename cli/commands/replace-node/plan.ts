@@ -106,8 +106,8 @@ export const shapeRefusals = (
     ? [
         `etcd: ${node.name} is the only control plane, and all Kubernetes objects would be deleted with it. ` +
           (vendorOf(node) === "nobody"
-            ? "Fix: take a backup, and restore the cluster on the new hardware (docs/machines.md#other-hardware)"
-            : `Fix: ${node.site === "vps" ? "add two control planes first, or " : ""}restore a snapshot on a new node (docs/runbooks/one-node.md#replace-the-node)`),
+            ? "Fix: take a backup, and restore the cluster on the new hardware (docs/start/machines.md#other-hardware)"
+            : `Fix: ${node.site === "vps" ? "add two control planes first, or " : ""}restore a snapshot on a new node (docs/runbooks/replace-nodes.md#replace-the-only-control-plane)`),
       ]
     : [];
 

@@ -38,12 +38,12 @@ export interface MachineView {
 
 const withoutPartition: DiskDoubt = {
   cause: "has no partition with volumes",
-  fix: "docs/machines.md#other-hardware",
+  fix: "docs/start/machines.md#other-hardware",
 };
 
 const locked: DiskDoubt = {
   cause: "its volumes are locked, because they are encrypted for another mainboard",
-  fix: "docs/machines.md#other-hardware",
+  fix: "docs/start/machines.md#other-hardware",
 };
 
 /** @param resources of the decrypted state */
@@ -131,7 +131,7 @@ export const findingsOfNew = (
         "isNode" in answer && answer.isNode
           ? {
               cause: "still runs a node of the former cluster",
-              fix: "docs/machines.md#reset-a-machine",
+              fix: "docs/start/machines.md#reset-a-machine",
             }
           : answer,
       ),

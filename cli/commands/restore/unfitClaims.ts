@@ -16,7 +16,7 @@ export const unfitClaims = (
     const disk = `hybrid:${path}: the surviving disk of ${claim} has`;
     const former = storageClassOf(volume);
     if ((storageClass ?? former) !== former)
-      return `${disk} the class ${former}, got ${storageClass}. Fix: undo the change of 'site', 'node' or 'datastores'. After the restore: docs/apps.md#move-or-shrink-volumes`;
+      return `${disk} the class ${former}, got ${storageClass}. Fix: undo the change of 'site', 'node' or 'datastores'. After the restore: docs/applications/apps.md#move-or-shrink-volumes`;
     const sizeGiB = Math.floor(capacityOf(volume) / 2 ** 30);
     return Number(value) > sizeGiB
       ? `${disk} ${sizeGiB} GiB, got ${value}. Fix: set it to ${sizeGiB}, and raise it after the restore`

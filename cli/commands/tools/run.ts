@@ -47,7 +47,7 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
   if (options.etcd && !missing.includes("etcdutl")) {
     const talos = minorOf(oldestOf(await talosVersionsOf(context, terminal.warn)));
     terminal.note(
-      `etcdutl is for the snapshots of Talos ${talos}. For another one, see docs/tools.md#talosctl-and-etcdutl`,
+      `etcdutl is for the snapshots of Talos ${talos}. For another one, see docs/start/tools.md#talosctl-and-etcdutl`,
     );
   }
   const failures = missing.includes("pulumi") ? [] : await installPlugins(invocation);

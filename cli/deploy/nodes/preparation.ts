@@ -41,7 +41,7 @@ export const needsGpuConsent = (node: NodeSettings): boolean =>
 export const gpuRisksOf = ({ nodes }: Settings, rebooted: readonly string[]): readonly string[] =>
   nodes
     .filter((node) => hasGpu(node) && rebooted.includes(node.name))
-    .map(({ name }) => `${name}: ${gpuRisk} (docs/inference.md#prepare-the-host).`);
+    .map(({ name }) => `${name}: ${gpuRisk} (docs/features/inference.md#prepare-the-host).`);
 
 const runsOn = (pod: Pod | undefined, nodeNames: readonly string[]): pod is Pod =>
   pod !== undefined && nodeNames.includes(nodeNameOf(pod));

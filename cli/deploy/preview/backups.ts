@@ -82,7 +82,7 @@ const halfSaved = (inventory: readonly DataEntry[], settings: Settings): readonl
     );
     return paths.length === 0
       ? []
-      : `warning: the database of ${app.name} has a backup, and its files in ${[...new Set(paths)].join(", ")} have none (docs/apps.md#where-the-photos-go)`;
+      : `warning: the database of ${app.name} has a backup, and its files in ${[...new Set(paths)].join(", ")} have none (docs/applications/shares.md#where-the-photos-go)`;
   });
 
 /** What is backed up and where, with the sizes that the stack file allows, and what is not. @param apps only theirs */
@@ -113,7 +113,7 @@ export function backupLines(settings: Settings, apps?: readonly string[]): reado
     ...(apps ? [] : downloadLines(inventory, settings)),
     ...(isReadable && !apps
       ? [
-          "not encrypted: the archive of PostgreSQL. The bucket's key reads it (docs/backups.md#keys)",
+          "not encrypted: the archive of PostgreSQL. The bucket's key reads it (docs/operate/backups.md#keys)",
         ]
       : []),
     ...(others.length > 0 ? ["not backed up:", ...others] : []),

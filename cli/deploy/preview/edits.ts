@@ -319,7 +319,8 @@ export function lanLines({ changes }: PreviewEvents, settings?: Settings): reado
     return addresses.map((address) => [name, address, isPlainHttp(address) ? "unencrypted" : ""]);
   });
   if (lines.length === 0) return [];
-  const risk = "Others in your LAN may read what you send there. For HTTPS: docs/home-access.md";
+  const risk =
+    "Others in your LAN may read what you send there. For HTTPS: docs/applications/home-access.md";
   const rows = table(lines)
     .split("\n")
     .map((row) => row.trim());

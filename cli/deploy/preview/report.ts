@@ -138,7 +138,7 @@ const discoveryImpact = ({ nodes, cluster }: Settings): readonly string[] =>
   nodes.length === 1
     ? []
     : [
-        "if the discovery service fails (docs/network.md#discovery-service):",
+        "if the discovery service fails (docs/operate/network.md#discovery-service):",
         "  tunnels stay, but a node is CUT OFF if it restarts",
         "  if only some nodes lose the service, they are CUT OFF after 15 to 30 minutes",
         ...(cluster.allowDownPeerBypass

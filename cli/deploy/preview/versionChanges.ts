@@ -84,5 +84,5 @@ export const downgradeWarnings = (changes: readonly VersionChange[]): readonly s
     .filter(({ isDowngrade }) => isDowngrade)
     .map(
       (change) =>
-        `${changeText(change)} is a downgrade. An older version may refuse or damage the data of a newer one. Fix: unless ${change.from} has never started, keep it for '${change.app}' in hybrid:apps, or follow docs/updates.md#go-back`,
+        `${changeText(change)} is a downgrade. An older version may refuse or damage the data of a newer one. Fix: unless ${change.from} has never started, keep it for '${change.app}' in hybrid:apps, or follow docs/operate/updates.md#go-back`,
     );

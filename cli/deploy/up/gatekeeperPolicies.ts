@@ -68,7 +68,7 @@ export async function removeGatekeeperPolicies(
     const hadGatekeeper = release !== undefined || generated.length > 0;
     if (!hadGatekeeper) return;
     context.progress.say(
-      `warning: policies of Gatekeeper may still refuse objects: ${messageOf(error)}. Fix: docs/admission.md#switch-gatekeeper-off`,
+      `warning: policies of Gatekeeper may still refuse objects: ${messageOf(error)}. Fix: docs/features/admission.md#switch-gatekeeper-off`,
     );
   }
 }

@@ -110,7 +110,7 @@ function bucketTasks({ status, backup, isFirst }: UpResult): readonly string[] {
       `${backup.isLocal ? `${local} ` : ""}The cluster has data without backups. Fix: ${note.next}`,
     ];
   return backup.isLocal
-    ? [`${local} Set hybrid:backup, or 'remote' in backup.yaml (docs/state-backup.md).`]
+    ? [`${local} Set hybrid:backup, or 'remote' in backup.yaml (docs/operate/state-backup.md).`]
     : [];
 }
 
@@ -136,7 +136,9 @@ export function resultScreen(result: UpResult): string {
       ? []
       : [`${isFirst ? "\n" : ""}The state is backed up in ${backup.remote}`]),
     ...(tellsNobody(settings)
-      ? ["Nobody is told when an application or a backup fails: docs/monitoring.md#alerts-alone"]
+      ? [
+          "Nobody is told when an application or a backup fails: docs/features/monitoring.md#alerts-alone",
+        ]
       : []),
     ...(isFirst
       ? [

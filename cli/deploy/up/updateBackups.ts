@@ -132,18 +132,18 @@ export function updateNotes(context: UpContext, plan: Plan): readonly string[] {
   return [
     ...inExports.map(
       (name) =>
-        `warning: ${name} has only the backup of its whole export, so the way back leaves its files as they are (docs/apps.md#where-the-photos-go)`,
+        `warning: ${name} has only the backup of its whole export, so the way back leaves its files as they are (docs/applications/shares.md#where-the-photos-go)`,
     ),
     ...apps
       .filter((name) => hasUnsavedDatabase(settings, name))
       .map(
         (name) =>
-          `warning: a new version can migrate data, and the database server in ${name} has no backup, so there is no way back. Fix: save a dump first (docs/apps.md#a-database-outside-its-volume)`,
+          `warning: a new version can migrate data, and the database server in ${name} has no backup, so there is no way back. Fix: save a dump first (docs/applications/apps.md#a-database-outside-its-volume)`,
       ),
     ...(saved.length > 0 ? [`Backed up before the new version starts: ${saved.join(", ")}`] : []),
     ...(lacking.length > 0
       ? [
-          `warning: a new version can migrate data, and there is no way back without a backup of the ${lacking.join(", ")}. Fix: deploy hybrid:backup first (docs/backups.md)`,
+          `warning: a new version can migrate data, and there is no way back without a backup of the ${lacking.join(", ")}. Fix: deploy hybrid:backup first (docs/operate/backups.md)`,
         ]
       : []),
   ];

@@ -143,7 +143,7 @@ function limitOf({ newer, last, step, hasStop }: Successors, pin: Pin): string |
   if (isServer && last !== newer) return otherSeries(version);
   if (!hasStop) return undefined;
   const again = step ? `. Next: hybrid app update ${pin.app}` : "";
-  return `the way to ${version} has required stops (docs/updates.md#major-versions)${again}`;
+  return `the way to ${version} has required stops (docs/operate/updates.md#major-versions)${again}`;
 }
 
 async function chooseAmong(

@@ -94,7 +94,12 @@ export const appBackups: Check = {
     if (settings.appBackups === undefined) {
       if (names.length === 0) return [];
       const seen = `is not set, so the volumes of ${names.join(", ")} have no backups`;
-      return [{ ...problem("backup", seen, "set hybrid:backup (docs/backups.md)"), isUnset: true }];
+      return [
+        {
+          ...problem("backup", seen, "set hybrid:backup (docs/operate/backups.md)"),
+          isUnset: true,
+        },
+      ];
     }
     if (backupSites(settings).length === 0) return [];
     if ((await deployedCluster(context)) === undefined) return names.map(notDeployed);

@@ -66,7 +66,13 @@ function missingJobs({ settings }: CheckContext): readonly Finding[] {
     .flatMap(({ path, bucket }) => (bucket === undefined ? [path] : []));
   return [
     ...(names.length > 0
-      ? [problem("backup", `${seen} of ${shown.join(", ")}`, "set hybrid:backup (docs/backups.md)")]
+      ? [
+          problem(
+            "backup",
+            `${seen} of ${shown.join(", ")}`,
+            "set hybrid:backup (docs/operate/backups.md)",
+          ),
+        ]
       : []),
     ...[...new Set(others)].map((key) => problem(key, seen, `set a bucket in hybrid:${key}`)),
   ].map((finding) => ({ ...finding, isUnset: true }));

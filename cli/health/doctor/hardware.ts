@@ -33,7 +33,7 @@ function risksOf(node: MachineNode, hardware: Hardware): readonly Finding[] {
   const boot = warning(
     name,
     "its reboots skip the firmware, so a power failure may be its first real boot",
-    `set machine.kexec to false, and run 'hybrid up'. Then, while you are at the machine: talosctl -n ${address} reboot (docs/machines.md#a-power-failure)`,
+    `set machine.kexec to false, and run 'hybrid up'. Then, while you are at the machine: talosctl -n ${address} reboot (docs/start/machines.md#a-power-failure)`,
   );
   const mainboard = warning(
     name,

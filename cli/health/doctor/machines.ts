@@ -45,7 +45,7 @@ export function installationFindings(node: MachineNode, answer: MachineAnswer): 
           warning(
             name,
             "its volumes are encrypted, and open only if this is their former mainboard",
-            "with another mainboard: docs/machines.md#other-hardware",
+            "with another mainboard: docs/start/machines.md#other-hardware",
           ),
         ]
       : []),

@@ -12,7 +12,7 @@ export const prices: Check = {
     const finding =
       days <= maximumPriceAgeDays
         ? ok("Hetzner", seen)
-        : problem("Hetzner", seen, "take the newest release of hybrid (docs/releases.md)");
+        : problem("Hetzner", seen, "take the newest release of hybrid (docs/operate/releases.md)");
     return Promise.resolve([finding]);
   },
 };

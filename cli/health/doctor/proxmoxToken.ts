@@ -2,7 +2,7 @@ import { UntrustedCertificateError } from "../../base/http/request";
 import { setSecretCommand } from "../../stack/secrets";
 import { type Check, type CheckContext, type Finding, ok, problem } from "../checks/check";
 
-/** The privileges of the role that docs/production.md creates. */
+/** The privileges of the role that docs/start/production.md creates. */
 export const requiredPrivileges = [
   "VM.Allocate",
   "VM.Audit",

@@ -39,7 +39,7 @@ const fixOf = (site: string, isOwn: boolean): string =>
 
 async function checkStage(subject: string, address: string, talosconfig: string): Promise<Finding> {
   const { client } = readTalosconfig(talosconfig);
-  const fix = `talosctl -n ${address} services, then docs/talos.md#a-node-reboots-every-70-minutes`;
+  const fix = `talosctl -n ${address} services, then docs/operate/talos.md#a-node-reboots-every-70-minutes`;
   try {
     const stage = await machineStage(address, client);
     return stage === "running"

@@ -68,7 +68,7 @@ async function datastoreFindings(context: CheckContext): Promise<readonly Findin
       const seen = `the disks of the stack can grow to ${wanted} GiB, and ${Math.floor(free)} GiB are free`;
       if (wanted <= free + taken) return [ok(id, seen)];
       const [largest] = disks.toSorted((a, b) => b.sizeGiB - a.sizeGiB);
-      const fix = `make room, or give the largest volume, of ${largest?.owner ?? ""}, another place (docs/apps.md#where-the-photos-go)`;
+      const fix = `make room, or give the largest volume, of ${largest?.owner ?? ""}, another place (docs/applications/shares.md#where-the-photos-go)`;
       return [warning(id, `${seen}; a full datastore stops its VMs`, fix)];
     },
   );
@@ -105,7 +105,7 @@ export async function claimsWithoutRoom(
         : qualifiedName(claim) === name;
     if ((existing ??= await withDisks()).some(isSame)) continue;
     const seen = `a new volume of ${size} GiB gets no disk, because ${id} has ${Math.floor(free / gib)} GiB free`;
-    const fix = `make room on ${id}, or lower the size (docs/apps.md#a-volume-gets-no-disk)`;
+    const fix = `make room on ${id}, or lower the size (docs/applications/apps.md#a-volume-gets-no-disk)`;
     findings.push(warning(name ?? owner, seen, fix));
   }
   return findings;

@@ -62,7 +62,7 @@ export async function checkDestinations(
   };
   // Without valid settings there are no backups. A remote that does not respond can have some.
   const settings = await stackSettings(directory, stack, "backup", process.env["REMOTE"]).catch(
-    handle(problem, "configure backups: docs/state-backup.md"),
+    handle(problem, "configure backups: docs/operate/state-backup.md"),
   );
   if ("outcome" in settings) return { findings: [settings] };
   const { all, problems } = await destinationsOf(context, settings);
@@ -108,7 +108,7 @@ export const stateBackup: Check = {
       problem(
         "keys",
         `the backups of the state, with all keys of the cluster, exist only on this machine, in ${local}`,
-        `set hybrid:backup (docs/backups.md), or 'remote' in backup.yaml. Then run: hybrid up --stack ${context.stack} && hybrid sheet --stack ${context.stack}`,
+        `set hybrid:backup (docs/operate/backups.md), or 'remote' in backup.yaml. Then run: hybrid up --stack ${context.stack} && hybrid sheet --stack ${context.stack}`,
       ),
     ];
   },

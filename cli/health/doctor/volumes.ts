@@ -74,7 +74,7 @@ function namesakeFindings({ subject, size, namesake }: UnusedDisk): readonly Fin
   if (namesake === undefined || namesake.hasOwnDisk) return [];
   const { claim, handle } = namesake;
   const instead = handle ? `whose volume names another disk, ${handle}` : "which has no disk";
-  const fix = `keep it: it can have the data of ${claim} (docs/operations.md#copies-of-disks)`;
+  const fix = `keep it: it can have the data of ${claim} (docs/operate/operations.md#copies-of-disks)`;
   return [warning(subject, `${size}, named after the claim ${claim}, ${instead}`, fix)];
 }
 

@@ -216,7 +216,7 @@ function findExternal(context: StatusContext, app: App, all: readonly Workload[]
     ...(own.length === 0
       ? {
           cause: "Git or Helm has not created its pods",
-          next: `deploy them to the namespace ${app.name} (docs/apps.md)`,
+          next: `deploy them to the namespace ${app.name} (docs/applications/apps.md)`,
         }
       : {
           cause: "no pod has the labels of its selector",

@@ -81,7 +81,7 @@ function bucketNotes({ settings }: StatusContext): readonly Note[] {
   const isLacking = inventoryOf(settings).some(
     ({ backup }) => backup.by === "nothing" && backup.isWanted,
   );
-  const next = "set hybrid:backup (docs/backups.md#set-a-bucket)";
+  const next = "set hybrid:backup (docs/operate/backups.md#set-a-bucket)";
   const text = "the cluster has data without backups";
   return isLacking ? [{ name: "backups", kind: "bucket", text, next }] : [];
 }

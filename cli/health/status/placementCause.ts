@@ -145,7 +145,7 @@ export function deviceCause(
     cause: `its ${isStick ? "USB stick" : "graphics device"} is missing on ${nodeName}`,
     next: isStick
       ? `plug it in, and compare 'usb' with: ${list}`
-      : "after a new extension: hybrid upgrade. Otherwise: docs/devices.md#a-device-is-missing",
+      : "after a new extension: hybrid upgrade. Otherwise: docs/features/devices.md#a-device-is-missing",
   };
 }
 
@@ -161,7 +161,7 @@ function datastoreCause({ cluster, settings, stack }: StatusContext, pod: Pod): 
   return {
     kind: "room",
     cause: `no room: its new volume needs ${needs.join(", ")}`,
-    next: `make room there (docs/apps.md#a-volume-gets-no-disk). For the free space: hybrid doctor --only space --stack ${stack}`,
+    next: `make room there (docs/applications/apps.md#a-volume-gets-no-disk). For the free space: hybrid doctor --only space --stack ${stack}`,
   };
 }
 

@@ -77,7 +77,7 @@ function vaultAdvice(context: StatusContext, app: App, missing: Missing): Advice
   const cause = `missing secret: Vault has not delivered ${what} ${mount}/${app.name}`;
   if (isVaultDown(context))
     return { cause, next: "repair vault first. 'hybrid status' names its cause" };
-  return { cause, next: `${writeStep(mount, app, missing)} (docs/secrets.md)` };
+  return { cause, next: `${writeStep(mount, app, missing)} (docs/applications/secrets.md)` };
 }
 
 function faultText({ secret, key }: Missing): string {

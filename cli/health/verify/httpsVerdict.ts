@@ -42,7 +42,7 @@ function wrongRecord(
   return {
     cause:
       "the zone is not delegated, ExternalDNS has not written the record, or the router drops answers with a private address",
-    fix: `compare 'dig ${name}' with 'dig +trace ${name}', which must end at ${target}; delete an older record (docs/dns.md)`,
+    fix: `compare 'dig ${name}' with 'dig +trace ${name}', which must end at ${target}; delete an older record (docs/applications/dns.md)`,
   };
 }
 
@@ -74,7 +74,7 @@ function wrongServer(seen: Observation, settings: Settings): Diagnosis {
   if (!passesRouter) return wrongRecord(seen, settings);
   return {
     cause: `its record is old, the router does not forward port 443 to ${seen.entries.join(", ")}, or it has no NAT loopback`,
-    fix: "docs/internet.md",
+    fix: "docs/applications/internet.md",
   };
 }
 
@@ -192,7 +192,7 @@ function responseProblem(seen: Observation, settings: Settings): Finding | undef
   if (redirectsToItself(name, response)) {
     return failed(name, `${address} redirects it to itself`, {
       cause: "a proxy forwards HTTPS to port 80 of the Gateway without X-Forwarded-Proto",
-      fix: "docs/network.md#behind-your-reverse-proxy",
+      fix: "docs/operate/network.md#behind-your-reverse-proxy",
     });
   }
   if (isHomeOnly && isRefusalOfHomeProxy(response)) {

@@ -20,7 +20,7 @@ export interface Look {
   readonly error?: string;
 }
 
-const discoveryPage = "docs/network.md#discovery-service";
+const discoveryPage = "docs/operate/network.md#discovery-service";
 const namesOf = (nodes: readonly TalosNode[]): string => nodes.map(({ name }) => name).join(", ");
 
 const directLook = (looks: readonly Look[], node: TalosNode): Look | undefined =>

@@ -65,7 +65,7 @@ const indented = (text: string): string => text.replaceAll(/^/gm, "  ");
 /** Each rule has one line. */
 export const renovateFile = `{
   "$schema": "https://docs.renovatebot.com/renovate-schema.json",
-  "description": "Pull requests for new versions: node_modules/hybrid/docs/updates.md",
+  "description": "Pull requests for new versions: node_modules/hybrid/docs/operate/updates.md",
   "extends": ["config:recommended"],
 ${indented(`"customManagers": ${JSON.stringify(customManagers, null, 2)},`)}
   "packageRules": [

@@ -50,7 +50,7 @@ export const projectFiles: Readonly<Record<string, string>> = {
   // The pipelines of earlier releases need this file.
   "plan-guard.yaml": lines(
     "# Accepted violations of the plan guard. A refused plan prints the entries to add.",
-    "# See node_modules/hybrid/docs/plan-guard.md.",
+    "# See node_modules/hybrid/docs/pulumi/plan-guard.md.",
   ),
   "renovate.json": renovateFile,
   [npmrcName]: lines(

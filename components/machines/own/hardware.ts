@@ -232,7 +232,7 @@ async function read(address: string, credentials?: ClientCredentials): Promise<H
 
 const absence =
   "check that it has booted the Talos image, and that its screen shows this address. It needs a cable: Talos has no Wi-Fi. " +
-  "Switch Secure Boot off. If Talos is installed, remove the USB stick (docs/machines.md#the-machine-does-not-answer)";
+  "Switch Secure Boot off. If Talos is installed, remove the USB stick (docs/start/machines.md#the-machine-does-not-answer)";
 
 /**
  * Reads a machine in maintenance mode, or else as a node of the cluster.
@@ -259,7 +259,7 @@ export async function readHardware(
   return /certificate required/i.test(cause)
     ? {
         cause: `Talos at ${address} has a machine config already, and is not in maintenance mode${credentials ? `. With the keys of this cluster: ${causes[0] ?? ""}` : ""}`,
-        fix: "check the address and the stack, and try again. To take a machine out of its cluster: docs/machines.md#reset-a-machine",
+        fix: "check the address and the stack, and try again. To take a machine out of its cluster: docs/start/machines.md#reset-a-machine",
         hasConfig: true,
       }
     : { cause: `no Talos answers at ${address} (${cause})`, fix: absence };

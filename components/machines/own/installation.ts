@@ -223,7 +223,8 @@ function strayPartitions(
     if (found === undefined) return [];
     if (disk === system) {
       const cause = "the volumes of applications are on the disk of Talos, and cannot move";
-      const fix = "leave it out. A further disk joins as a share: docs/machines.md#add-a-disk";
+      const fix =
+        "leave it out. A further disk joins as a share: docs/start/machines.md#add-a-disk";
       return [{ key: "machine.dataDisk", cause, fix }];
     }
     const what =
@@ -234,7 +235,7 @@ function strayPartitions(
       {
         key: `machine.${found.label === volumesLabel && data ? "dataDisk" : "disk"}`,
         cause: `another disk (${disk.model || disk.device}, ${gibOf(disk.bytes)} GiB) has ${what}, which Talos would use: the partition ${found.label}`,
-        fix: `unplug that disk, or name it with: ${readAgain(node)}. To erase it: docs/machines.md#erase-a-disk`,
+        fix: `unplug that disk, or name it with: ${readAgain(node)}. To erase it: docs/start/machines.md#erase-a-disk`,
       },
     ];
   });
@@ -249,7 +250,7 @@ function volumesRefusals(node: MachineNode, partition: Content | undefined): rea
       {
         key: "diskEncryption",
         cause,
-        fix: "keep the former value. To erase these volumes: docs/machines.md#erase-a-disk",
+        fix: "keep the former value. To erase these volumes: docs/start/machines.md#erase-a-disk",
       },
     ];
   }
@@ -259,7 +260,7 @@ function volumesRefusals(node: MachineNode, partition: Content | undefined): rea
     {
       key: "machine.volumesGiB",
       cause,
-      fix: `set it to ${sizeGiB}. To erase these volumes: docs/machines.md#erase-a-disk`,
+      fix: `set it to ${sizeGiB}. To erase these volumes: docs/start/machines.md#erase-a-disk`,
     },
   ];
 }
@@ -295,7 +296,7 @@ function spaceRefusals(
         { "u-local-path": "localPathGiB", [volumesLabel]: "machine.volumesGiB" }[label] ??
         "machine.disk",
       cause: `Talos would find no room for the partition ${label} beside those that stay: ${contentsText(kept)}`,
-      fix: "keep the former sizes, or erase a partition: docs/machines.md#erase-a-disk",
+      fix: "keep the former sizes, or erase a partition: docs/start/machines.md#erase-a-disk",
     }),
   );
 }

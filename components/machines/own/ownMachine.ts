@@ -74,7 +74,7 @@ export async function prepareMachine(
     } catch (error) {
       if (error instanceof LostCallError && attempt === 1) continue;
       const cause = `Talos cannot erase ${devices.join(", ")} (${messageOf(error)})`;
-      const fix = "docs/machines.md#erase-a-disk";
+      const fix = "docs/start/machines.md#erase-a-disk";
       throw refusal(node, [refusalText(node, { key: "machine", cause, fix })]);
     }
   }
@@ -108,7 +108,7 @@ export async function awaitInstallation(
       throw new FixableError(
         `${name} (${address}): Talos has not started from the disk after ${installationMinutes} minutes`,
         "look at its screen. If Talos has halted, or another system runs, put the disk first in the boot order and restart the machine. " +
-          "Then run 'hybrid up' again (docs/machines.md#the-machine-does-not-answer)",
+          "Then run 'hybrid up' again (docs/start/machines.md#the-machine-does-not-answer)",
       );
     },
   });

@@ -6,5 +6,5 @@ export const oldestSafeEngine = "3.277.0";
 
 export const engineAdvisory = {
   seen: `a Pulumi CLI before ${oldestSafeEngine} can hang after a failed deletion, and keep the stack locked`,
-  fix: `install Pulumi ${oldestSafeEngine} or newer (docs/tools.md)`,
+  fix: `install Pulumi ${oldestSafeEngine} or newer (docs/start/tools.md)`,
 } as const;

@@ -31,7 +31,7 @@ function nodeProblems({ path, app }: AppEntry<App>, settings: PartialSettings): 
     .flatMap(({ node }) => node.name ?? []);
   if (gpu && names.length === 0) {
     const edit =
-      "for NVIDIA, add 'gpu' to a VM (docs/inference.md). For Intel or AMD, replace 'gpu' by 'graphics: true'";
+      "for NVIDIA, add 'gpu' to a VM (docs/features/inference.md). For Intel or AMD, replace 'gpu' by 'graphics: true'";
     return refuse("gpu", "expected false, got true; no node has a GPU", edit);
   }
   // Another check reports a site without nodes.
@@ -70,7 +70,7 @@ function deviceProblems({ path, app }: AppEntry<App>): readonly Problem[] {
   if ((app.devices ?? []).length === 0 || app.podSecurity === "privileged") return [];
   const message = `expected "privileged" beside 'devices', got "${app.podSecurity}"; only a privileged container can open a device, and it controls its node`;
   const edit =
-    "replace 'devices' by 'graphics: true', or by 'usb' for a serial stick (docs/devices.md). For another device, set 'podSecurity: privileged' if you trust the image,";
+    "replace 'devices' by 'graphics: true', or by 'usb' for a serial stick (docs/features/devices.md). For another device, set 'podSecurity: privileged' if you trust the image,";
   return [appProblem(path, "podSecurity", message, edit)];
 }
 

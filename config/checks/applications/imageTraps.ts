@@ -55,7 +55,7 @@ function dataOutsideVolume(path: string, container: AppContainer, app: App): rea
   const place = lostPlaceOf(app, container);
   if (place === undefined) return [];
   const message = `expected the database of '${app.name}' on a volume, got ${place.directory}, which is empty in each new container and has no backup`;
-  const text = `if it is deployed, save a dump now, because its next restart loses the data (docs/apps.md#a-database-outside-its-volume). Then ${editForData(container, app, place)} at hybrid:${path}, deploy, and load the dump`;
+  const text = `if it is deployed, save a dump now, because its next restart loses the data (docs/applications/apps.md#a-database-outside-its-volume). Then ${editForData(container, app, place)} at hybrid:${path}, deploy, and load the dump`;
   const key = container.mounts ? keyIn(container, "mounts") : "volumes";
   return [{ path: `${path}.${key}`, message, ...fixOf({ kind: "text", text }), isWarning: true }];
 }
@@ -84,7 +84,7 @@ const vpnWithoutCapability: Trap = (container, app) => {
       : [
           "image",
           "this VPN container exits without NET_ADMIN, and the application then reaches the internet without it",
-          "replace the container by 'vpn' (docs/apps.md#vpn)",
+          "replace the container by 'vpn' (docs/applications/apps.md#vpn)",
         ];
   }
   if (isMain) {
@@ -92,13 +92,13 @@ const vpnWithoutCapability: Trap = (container, app) => {
     return [
       "containers",
       "they can reach the internet before this VPN has started, and while it restarts",
-      "make one of them the application, and replace the VPN by 'vpn' (docs/apps.md#vpn),",
+      "make one of them the application, and replace the VPN by 'vpn' (docs/applications/apps.md#vpn),",
     ];
   }
   return [
     "image",
     "the application can reach the internet before this VPN container has started",
-    "replace the container by 'vpn' (docs/apps.md#vpn)",
+    "replace the container by 'vpn' (docs/applications/apps.md#vpn)",
   ];
 };
 

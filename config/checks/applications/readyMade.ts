@@ -13,7 +13,7 @@ function editForLogin(login: unknown, { features }: PartialSettings): string {
   if (login === false) return "remove 'login: false'";
   const hasLoginFeature = features?.some(({ key }) => key === "login");
   if (hasLoginFeature && login === undefined) return "move the application to hybrid:apps";
-  return "add hybrid:login (docs/login.md)";
+  return "add hybrid:login (docs/features/login.md)";
 }
 
 function problemsOf({ path, app }: AppEntry, settings: PartialSettings): readonly Problem[] {

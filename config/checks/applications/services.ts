@@ -57,7 +57,7 @@ export const appServices: Check = (settings) => {
       const fix =
         node === undefined
           ? "add hybrid:sharedStorage: {server: <address>, path: <exported directory>}"
-          : `add hybrid:sharedStorage: {node: ${node}} for a directory on that machine, or use a further disk or a NAS (docs/apps.md#shared-directories)`;
+          : `add hybrid:sharedStorage: {node: ${node}} for a directory on that machine, or use a further disk or a NAS (docs/applications/shares.md)`;
       refuse("shared", "expected a share in hybrid:sharedStorage, got none", fix);
     }
     if (site === "home") continue;

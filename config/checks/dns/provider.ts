@@ -50,7 +50,9 @@ function targetProblems(settings: PartialSettings): readonly Problem[] {
       {
         path,
         message,
-        ...editFix("write your router's public name, or add a VPS as the entry (docs/internet.md)"),
+        ...editFix(
+          "write your router's public name, or add a VPS as the entry (docs/applications/internet.md)",
+        ),
         // Without a zone, no resource has the target.
         deployedAs: [zones.length > 0 ? [":Gateway::", target] : [":Gateway::"]],
       },

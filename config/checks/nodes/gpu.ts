@@ -38,7 +38,9 @@ export const gpu: Check = (settings) => {
       problems.push({
         path: `${nodePath}.gpu.deviceId`,
         message: `expected a GTX 16, an RTX 20 or a later card (from ${firstTuringId}), got ${formatValue(deviceId)}; NVIDIA's open kernel modules cannot run it`,
-        ...entryEditFix("use a card of docs/inference.md#supported-cards, or remove this node"),
+        ...entryEditFix(
+          "use a card of docs/features/inference.md#supported-cards, or remove this node",
+        ),
         deployedAs: [[":Pci::", `${node.name ?? ""}-gpu`, deviceId]],
       });
     }

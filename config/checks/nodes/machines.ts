@@ -40,7 +40,7 @@ function keyProblems(node: Readonly<Record<string, unknown>>, entry: string): re
     if (!atHome || vmId !== undefined) return [];
     const path = `${entry}.vmId`;
     const message =
-      "is missing, expected the id of a VM in Proxmox; a machine without Proxmox has 'machine' instead (docs/machines.md)";
+      "is missing, expected the id of a VM in Proxmox; a machine without Proxmox has 'machine' instead (docs/start/machines.md)";
     return [{ path, message, cause: "missing", ...settingFix(path, placeholder("unused VM id")) }];
   }
   if (String(site).toLowerCase() === "vps") return [remove("machine", onVps)];

@@ -12,7 +12,7 @@ export const ownedPatchFields: Check = (settings) => {
   if (fields.every(({ rule }) => rule !== undefined)) return [];
   return fields.map((patched) => ({
     path: pathOfField(patched),
-    message: `${[patched.field, "is refused", patched.when ?? []].flat().join(" ")}, got it for ${patched.nodes.join(", ")} (docs/talos.md#fields-that-the-stack-file-owns)`,
+    message: `${[patched.field, "is refused", patched.when ?? []].flat().join(" ")}, got it for ${patched.nodes.join(", ")} (docs/operate/talos.md#fields-that-the-stack-file-owns)`,
     ...editFix(ownedFieldFix(patched)),
     deployedAs: undeployable,
   }));

@@ -89,7 +89,7 @@ function sizeWarnings(settings: PartialSettings): readonly Problem[] {
     if (wanted <= room) return [];
     const [largest] = claims.toSorted((left, right) => right.sizeGiB - left.sizeGiB);
     const message = `expected at most ${room} GiB of volumes on ${names.join(", ")}, got ${wanted}; a full partition stops all applications on it`;
-    const edit = `give the largest volumes, of ${largest?.owner ?? ""}, another place (docs/machines.md#volumes)`;
+    const edit = `give the largest volumes, of ${largest?.owner ?? ""}, another place (docs/start/machines.md#volumes)`;
     return [{ path: "nodes", message, ...editFix(edit), isWarning: true }];
   });
 }

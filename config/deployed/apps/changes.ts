@@ -104,7 +104,7 @@ function newShareProblems(
         mounts.some((other) => isWithin(mount, other.path))
         ? refuse(
             `hides the files that '${app.name}' has in ${mount}`,
-            "copy the files (docs/apps.md#move-a-volume-to-a-share)",
+            "copy the files (docs/applications/shares.md#move-a-volume-to-a-share)",
           )
         : [];
     });
@@ -134,7 +134,7 @@ export const volumeProblems = (
           path: `${path}.shared`,
           message: `replaces the deployed volume ${uncopied.join(", ")} of '${app.name}', whose files would not follow`,
           ...editFix(
-            `copy the files (docs/apps.md#move-a-volume-to-a-share), then add 'copiedToShare: [${uncopied.join(", ")}]' at hybrid:${path}`,
+            `copy the files (docs/applications/shares.md#move-a-volume-to-a-share), then add 'copiedToShare: [${uncopied.join(", ")}]' at hybrid:${path}`,
           ),
         },
       ];
@@ -146,7 +146,9 @@ export const volumeProblems = (
         {
           path: `${path}.site`,
           message: `expected "${site}", got "${app.site}"; the data of '${app.name}' cannot follow, because volumes stay at their site: ${listed(kept)}`,
-          ...editFix(`set 'site: ${site}', or follow docs/apps.md#move-or-shrink-volumes`),
+          ...editFix(
+            `set 'site: ${site}', or follow docs/applications/apps.md#move-or-shrink-volumes`,
+          ),
         },
       ];
     }
@@ -158,7 +160,7 @@ export const volumeProblems = (
         {
           path: `${path}.node`,
           message: `expected ${bound.machine ?? "a VM"}, got ${app.volumesOn ?? "a VM"}; the volumes of '${app.name}' exist and stay on their disk: ${listed(kept)}`,
-          ...editFix(`${edit}, or follow docs/apps.md#move-or-shrink-volumes`),
+          ...editFix(`${edit}, or follow docs/applications/apps.md#move-or-shrink-volumes`),
         },
       ];
     }
@@ -176,7 +178,7 @@ export const volumeProblems = (
         {
           path: `${path}.datastores`,
           message: `expected ${expected} for ${formatValue(mount)}, got ${got}; the volume of '${app.name}' exists and stays in its datastore`,
-          ...editFix(`${edit}, or follow docs/apps.md#move-or-shrink-volumes`),
+          ...editFix(`${edit}, or follow docs/applications/apps.md#move-or-shrink-volumes`),
         },
       ];
     });
@@ -186,7 +188,9 @@ export const volumeProblems = (
       .map(({ mount, sizeGiB, wantedGiB }) => ({
         path: `${path}.volumes`,
         message: `expected at least ${sizeGiB} GiB for ${formatValue(mount)}, got ${wantedGiB}; the volume of '${app.name}' exists and cannot shrink`,
-        ...editFix(`set it to ${sizeGiB}, or follow docs/apps.md#move-or-shrink-volumes`),
+        ...editFix(
+          `set it to ${sizeGiB}, or follow docs/applications/apps.md#move-or-shrink-volumes`,
+        ),
       }));
   });
 
@@ -207,7 +211,7 @@ export const takeoverProblems = (
       path: `${path}.workloads`,
       message: `expected "external", got none; the namespace of '${name}' can have pods and claims from Git or Helm`,
       ...editFix(
-        "keep 'workloads: external', or follow docs/apps.md#return-to-pods-of-the-program",
+        "keep 'workloads: external', or follow docs/applications/apps.md#return-to-pods-of-the-program",
       ),
     }));
 
@@ -300,7 +304,7 @@ function editConsequences(before: DeployedApp, app: App): readonly string[] {
       `gets a mount at ${hidden.join(", ")}, which hides any files that it has there. To keep using them, remove that path, and enlarge the volume around it.`,
     unused.length > 0 &&
       uncopiedOf(before.volumes, app).length === 0 &&
-      `no longer mounts all of its volumes. ${isReplaced ? "It reads the shared directory instead" : "A new path starts empty"}.\n  These volumes keep their data${billing(unused)}, until you delete them (docs/apps.md#delete-data): ${listed(unused)}. They get no further backups.`,
+      `no longer mounts all of its volumes. ${isReplaced ? "It reads the shared directory instead" : "A new path starts empty"}.\n  These volumes keep their data${billing(unused)}, until you delete them (docs/applications/apps.md#delete-data): ${listed(unused)}. They get no further backups.`,
     ...services
       .filter((service) => !wanted.includes(service))
       .map((service) => lostService[service]),

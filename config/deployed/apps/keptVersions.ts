@@ -62,7 +62,7 @@ function keptWarning({ index, name, entry }: Subject, kept: Release, pinned: Rel
     ...editFix(
       isAhead
         ? `add 'version: "${kept.tag}"' or, if that version has never started, 'version: "${pinned.tag}"' at hybrid:apps[${index}]`
-        : `after reading docs/updates.md#major-versions, add ${nextStep(entry, kept, pinned)} at hybrid:apps[${index}]`,
+        : `after reading docs/operate/updates.md#major-versions, add ${nextStep(entry, kept, pinned)} at hybrid:apps[${index}]`,
     ),
     isWarning: true,
   };

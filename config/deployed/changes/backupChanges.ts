@@ -66,7 +66,7 @@ export function backupChange(
   const former = formerPlace(first.spec, wanted);
   if (former !== undefined) {
     return [
-      `hybrid:${setting}: new backups go to ${wanted.bucket}/${wanted.prefix}. ${afterMove}. Those in ${former} stay until you delete them, and a restore no longer finds them (docs/backups.md#move-the-backups)`,
+      `hybrid:${setting}: new backups go to ${wanted.bucket}/${wanted.prefix}. ${afterMove}. Those in ${former} stay until you delete them, and a restore no longer finds them (docs/operate/backups.md#move-the-backups)`,
     ];
   }
   const days = Math.max(...deployed.map((backup) => backup.days));

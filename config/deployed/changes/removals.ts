@@ -58,7 +58,7 @@ function removedNodesAndHome(settings: Settings, deployed: DeployedStack): reado
       refusal: {
         reason: "no pod could use the volumes at home again",
         steps: hasSite(settings, "home")
-          ? "follow docs/machines.md#move-from-proxmox"
+          ? "follow docs/start/machines.md#move-from-proxmox"
           : "follow docs/runbooks/shrink.md#continue-without-home, also if home is unreachable",
       },
       urns: [...vms.flatMap(({ urns }) => urns), ...driver],

@@ -38,7 +38,7 @@ export interface DataEntry {
 export const notSaved = (reason: string): NotSaved => ({ by: "nothing", reason });
 
 /** For data that is large, or that returns by itself. */
-export const optIn = notSaved("only if you opt in (docs/backups.md#what-is-backed-up)");
+export const optIn = notSaved("only if you opt in (docs/operate/backups.md#what-is-backed-up)");
 
 /** The backup of data that is saved as soon as there is a bucket. @param ownPath of the bucket, unless it is filled */
 export const savedIn = (

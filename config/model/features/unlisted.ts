@@ -13,7 +13,7 @@ function featureFolders(directory: string): readonly string[] {
 }
 
 const takeProgram = textFix(
-  "move your own resources to custom/index.ts, and take the index.ts of this release, which calls hybridStack() (docs/releases.md)",
+  "move your own resources to custom/index.ts, and take the index.ts of this release, which calls hybridStack() (docs/operate/releases.md)",
 );
 
 /** The problem of a feature's section or secret in a program that has not passed the list of features. */

@@ -24,7 +24,7 @@ export type GroupVerdict =
       readonly fix: string;
     };
 
-const guide = "docs/inference.md#check-the-iommu-group";
+const guide = "docs/features/inference.md#check-the-iommu-group";
 
 /** The fix if Proxmox does not list the devices. */
 export const checkByHand = `check it on the host (${guide})`;
@@ -61,7 +61,7 @@ export function judgeIommuGroup(
     return { outcome: "unknown", seen: `${host} lists no PCI device at ${pciPath}`, fix };
   }
   if (groups.includes(-1)) {
-    const fix = `enable IOMMU on ${host} (docs/inference.md#prepare-the-host)`;
+    const fix = `enable IOMMU on ${host} (docs/features/inference.md#prepare-the-host)`;
     return { outcome: "unknown", seen: `the GPU ${pciPath} of ${host} has no IOMMU group`, fix };
   }
   const others = devices

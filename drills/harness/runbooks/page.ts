@@ -39,7 +39,7 @@ export function blocksOf(page: string): readonly Block[] {
 }
 
 const allBlocks = (): readonly Block[] =>
-  [...pages(), "../components.md", "../inference.md"].flatMap(blocksOf);
+  [...pages(), "../pulumi/components.md", "../features/inference.md"].flatMap(blocksOf);
 
 /** Every step that a drill has to run. */
 export const stepsLeftTo = (drill: string): readonly string[] =>

@@ -15,7 +15,7 @@ command((signal) =>
     await page.setContent(mapPage(clusterMap(settingsOfText(showcaseText()))));
     await page.getByRole("button", { name: "home-1" }).click();
     const { y = 0, height = 0 } = (await page.locator(".impact").boundingBox()) ?? {};
-    const file = path.join(root, "docs/map.png");
+    const file = path.join(root, "docs/operate/map.png");
     await page.screenshot({ path: file, clip: { x: 0, y: 0, width, height: y + height + 20 } });
     console.log(file);
     return 0;

@@ -29,7 +29,7 @@ export function choicesIn({ TALOS_VERSION = "", APPS = "" }: NodeJS.ProcessEnv):
   const unknown = names.find((name) => !isReadyMade(name));
   if (unknown === undefined) return { talosVersion, apps: names.filter(isReadyMade) };
   throw new Error(
-    `APPS: expected names of docs/ready-made.md, got '${unknown}'. Fix: APPS=jellyfin,gitea`,
+    `APPS: expected names of docs/applications/ready-made.md, got '${unknown}'. Fix: APPS=jellyfin,gitea`,
   );
 }
 

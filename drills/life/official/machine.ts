@@ -40,7 +40,7 @@ export async function openHomeNetwork(): Promise<void> {
   writeFileSync("/proc/sys/net/ipv4/ip_forward", "1");
 }
 
-/** A PC as docs/machines.md describes it: UEFI without Secure Boot, and an empty disk before the USB stick. */
+/** A PC as docs/start/machines.md describes it: UEFI without Secure Boot, and an empty disk before the USB stick. */
 export class Machine extends Qemu {
   public async powerOn(memoryGiB: number): Promise<void> {
     await createDisk(`${this.directory}/disk`, diskGiB);

@@ -34,7 +34,7 @@ export interface Home extends Interruptible, Choices {
 
 type Context = DrillContext<Home>;
 
-/** What docs/machines.md changes in the table of Getting started. */
+/** What docs/start/machines.md changes in the table of Getting started. */
 const answers = {
   "Which shape": `choose "${shapes.machine[0]}"`,
   "Address of the Proxmox host": undefined,

@@ -5,7 +5,7 @@ import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/ba
 import { root } from "../../../config/base/root";
 import { toStrings } from "../../../config/base/values";
 
-/* The jobs of docs/ci as shell steps, with the variables that their CI system would set. */
+/* The jobs of docs/pulumi/ci as shell steps, with the variables that their CI system would set. */
 
 export type Variables = Readonly<Record<string, string>>;
 
@@ -16,7 +16,7 @@ export interface Step {
   readonly isAlways: boolean;
 }
 
-export const pipelinesDirectory = path.join(root, "docs", "ci");
+export const pipelinesDirectory = path.join(root, "docs", "pulumi", "ci");
 
 const head = "github.event.pull_request.head.repo.full_name";
 const unlessCancelled = "${{ !cancelled() }}";

@@ -63,7 +63,7 @@ const setUps: Readonly<Record<string, readonly [JsonObject, number]>> = {
   "behind nginx, with tls: false": [{ address, proxy: { address: "10.0.0.3", tls: false } }, 8443],
 };
 
-/** With the settings of docs/network.md. */
+/** With the settings of docs/operate/network.md. */
 async function startProxies({ authority }: GatewayStage): Promise<void> {
   const names = ["*.example.org", "*.alice.example.net"];
   const signed = await authority.sign({ subject: "CN=proxy", names });

@@ -53,7 +53,7 @@ export async function cutLink(context: Context): Promise<void> {
   await expectRecovery(context);
 }
 
-/** The patch of docs/network.md. */
+/** The patch of docs/operate/network.md. */
 async function routePastTunnels(context: Context): Promise<void> {
   const home = context.stage.nodes.filter(isAtHome);
   const patch = async (fields: object): Promise<void> => {

@@ -132,7 +132,9 @@ async function expectFindings(
 const restartOf = (app: string): string => `hybrid app restart ${app}`;
 
 async function restart(context: Context, app: string): Promise<void> {
-  const ofManual = blocksOf("../secrets.md").find(({ content }) => content.includes("app restart"));
+  const ofManual = blocksOf("../applications/secrets.md").find(({ content }) =>
+    content.includes("app restart"),
+  );
   const line = (ofManual?.content ?? "false").replace("shop", app);
   checkEnd(context, await typed(context, line), 0, `${app} is restarted`);
 }

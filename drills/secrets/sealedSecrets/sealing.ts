@@ -46,14 +46,14 @@ export class Sealing {
   public async sealForOwner(password: string): Promise<string> {
     mkdirSync(this.#path("apps"), { recursive: true });
     writeFileSync(this.#path("password"), password);
-    await this.type(sealingBlockOf("gitops.md"));
+    await this.type(sealingBlockOf("features/gitops.md"));
     return this.read("apps/login.yaml");
   }
 
   /** Seals `tenant-alice/web` with `sealing.crt`. @returns the manifest */
   public sealForTenant(token: string): Promise<string> {
     writeFileSync(this.#path("token"), token);
-    return this.type(sealingBlockOf("tenant-guide.md"));
+    return this.type(sealingBlockOf("features/tenant-guide.md"));
   }
 
   public async apply(manifest: string): Promise<void> {

@@ -85,7 +85,9 @@ async function writeSecret(
   value: string,
   { verb = "put", app = "shop", key = "token" } = {},
 ): Promise<void> {
-  const block = blocksOf("../secrets.md").find(({ content }) => content.startsWith("bao kv put"));
+  const block = blocksOf("../applications/secrets.md").find(({ content }) =>
+    content.startsWith("bao kv put"),
+  );
   const command = (block?.content ?? "false")
     .replace(" put ", ` ${verb} `)
     .replace(" shop token=", ` ${app} ${key}=`);
@@ -224,7 +226,7 @@ async function remove(context: Context): Promise<void> {
   context.check("mounts of the driver on the node", mounts.match(/\S+~csi\S+/g), null);
 }
 
-/** "Secrets as files" of docs/secrets.md. */
+/** "Secrets as files" of docs/applications/secrets.md. */
 export async function runDays(context: Context): Promise<void> {
   const program = await render();
   await context.step("the installation", () => install(context, program));

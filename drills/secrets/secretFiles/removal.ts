@@ -8,7 +8,7 @@ import { up } from "../../grounds/cluster/home";
 import { checkEnd, fails, requireEnd } from "../../harness/hybrid";
 import { stack, type Typed } from "../../harness/owner";
 
-/* "Remove the driver" of docs/secrets.md with the real commands, on simulated pods. */
+/* "Remove the driver" of docs/applications/secrets.md with the real commands, on simulated pods. */
 
 const shop = { name: "shop", image: "ghcr.io/me/shop:1.0.0", user: 1_000 };
 const secretFiles = { "/run/token": { vault: "token" } };

@@ -7,10 +7,10 @@ import type { Owner, Typed } from "../../../drills/harness/owner";
 import { blocksOf } from "../../../drills/harness/runbooks/page";
 import { gatekeeper } from "../chart";
 
-/** The block of docs/admission.md that has a text. @throws Error if there is none */
+/** The block of docs/features/admission.md that has a text. @throws Error if there is none */
 export function manualBlock(text: string): string {
-  const block = blocksOf("../admission.md").find(({ content }) => content.includes(text));
-  if (block === undefined) throw new Error(`docs/admission.md: no block has "${text}"`);
+  const block = blocksOf("../features/admission.md").find(({ content }) => content.includes(text));
+  if (block === undefined) throw new Error(`docs/features/admission.md: no block has "${text}"`);
   return block.content;
 }
 

@@ -128,7 +128,7 @@ describe("the checks", () => {
     [
       "a name that can change",
       zigbee({ usb: ["/dev/ttyUSB0"] }),
-      /^apps\[0].usb\[0]: .*docs\/devices.md#usb-sticks/,
+      /^apps\[0].usb\[0]: .*docs\/features\/devices.md#usb-sticks/,
     ],
     ["a pattern", zigbee({ usb: ["/dev/serial/by-id/usb-*"] }), /^apps\[0].usb\[0]: /],
     [

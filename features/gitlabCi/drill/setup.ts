@@ -29,7 +29,7 @@ export const login = { user: "gitlab-ci-token", password };
 
 /** The job `build` of the template. */
 export const buildJob = (
-  parse(readFileSync(path.join(root, "docs/ci/gitlab-tenant.yml"), "utf8")) as {
+  parse(readFileSync(path.join(root, "docs/pulumi/ci/gitlab-tenant.yml"), "utf8")) as {
     build: { image: { name: string }; variables: Record<string, string>; script: string[] };
   }
 ).build;

@@ -5,12 +5,12 @@ import { type Json, type JsonObject, objectsAt } from "../../../config/base/json
 import { root } from "../../../config/base/root";
 import type { Files } from "../../../drills/grounds/realNode/gitops/gitServer";
 
-/* The examples of docs/gitops.md. */
+/* The examples of docs/features/gitops.md. */
 
 const chartSection = "A chart with database, login and backup";
 
 function blocksIn(heading: string): readonly string[] {
-  const page = readFileSync(path.join(root, "docs", "gitops.md"), "utf8");
+  const page = readFileSync(path.join(root, "docs", "features", "gitops.md"), "utf8");
   const section = page.split(/^## /m).find((one) => one.startsWith(`${heading}\n`)) ?? "";
   return section.match(/(?<=^```yaml\n)[^]*?(?=^```$)/gm) ?? [];
 }

@@ -45,7 +45,7 @@ try:
         sys.exit(f"username: expected an active user of Authentik, got {json.dumps(sys.argv[1])}. Fix: add the person to hybrid:login.people, and run 'hybrid up'")
 ${steps}
 except Failure as failure:
-    sys.exit(f"hybrid:login: {str(failure)[:500]}. Fix: apply the blueprint (docs/login.md#changes-in-the-web-interface), and repeat this command")
+    sys.exit(f"hybrid:login: {str(failure)[:500]}. Fix: apply the blueprint (docs/features/login.md#changes-in-the-web-interface), and repeat this command")
 `;
 
 /** Prints the path and query of a link that sets the password. With the old one, a thief would log in again at once. */

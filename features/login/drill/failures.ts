@@ -7,7 +7,7 @@ import { modelsUrl, opensVault, type Person, vaultUrl, wikiUrl } from "./person"
 import { clientSecret, clientsIn, type Name } from "./stack";
 import { type LoginContext, type LoginDrill, type LoginStage, refreshSeconds } from "./stage";
 
-/* The rows of docs/login.md#failures. A token that outlasts the drill shows what stays; a short one shows what ends. */
+/* The rows of docs/features/login.md#failures. A token that outlasts the drill shows what stays; a short one shows what ends. */
 
 const longSeconds = 3_600;
 const shortSeconds = 15;
@@ -99,7 +99,7 @@ export const removal: LoginDrill = {
       const { body } = await vault.request("POST", "auth/token/renew-self", { increment: "24h" });
       const hours = Math.ceil(numberAt(body, "auth", "lease_duration") / 3_600);
       context.check("hours to which she can renew it", hours, 8);
-      const page = readFileSync("docs/login.md", "utf8");
+      const page = readFileSync("docs/features/login.md", "utf8");
       const [, command = "false"] = /^ *bao (lease revoke .*)/m.exec(page) ?? [];
       await runStep(`vault ${command}`, { VAULT_TOKEN: await stage.vaultTokenOfAccount() });
       context.check("works after the revocation", await opensVault(valid.vaultToken), false);

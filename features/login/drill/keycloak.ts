@@ -117,7 +117,7 @@ export class Keycloak {
     });
   }
 
-  /** The steps of "Restrict a client" in docs/login.md. */
+  /** The steps of "Restrict a client" in docs/features/login.md. */
   public async restrict({ login: { clientId }, groups }: Client): Promise<void> {
     const send = (method: string, target: string, body?: object) =>
       this.#request(method, `/${realm}/${target}`, body);

@@ -73,11 +73,11 @@ const gatewayPod: JsonObject = {
   },
 };
 
-/** Runs the command of docs/scan.md that has this comment. @returns both outputs */
+/** Runs the command of docs/features/scan.md that has this comment. @returns both outputs */
 async function type({ stage }: Context, comment: string): Promise<string> {
-  const lines = blocksOf("../scan.md").flatMap(({ content }) => content.split("\n"));
+  const lines = blocksOf("../features/scan.md").flatMap(({ content }) => content.split("\n"));
   const command = lines.find((line) => line.endsWith(`# ${comment}`));
-  if (command === undefined) throw new Error(`docs/scan.md: no command for '${comment}'`);
+  if (command === undefined) throw new Error(`docs/features/scan.md: no command for '${comment}'`);
   const PATH = `${path.dirname(programOf("kubectl"))}:${process.env["PATH"] ?? ""}`;
   const env = { PATH, HOME: tmpdir(), KUBECONFIG: stage.kubeconfigFile };
   return (await run("sh", ["-c", command], { env })).output;

@@ -10,7 +10,7 @@ import { docsFile, issuer, kubectlOf } from "../../../drills/grounds/realNode/se
 const namespace = "tenant-alice";
 
 const example = (): string =>
-  /^# infra\/portfolio.yaml\n([^]*?)^```/m.exec(docsFile("self-service.md"))?.[1] ?? "";
+  /^# infra\/portfolio.yaml\n([^]*?)^```/m.exec(docsFile("features/self-service.md"))?.[1] ?? "";
 
 export const objectOf = (
   kind: string,

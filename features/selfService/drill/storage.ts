@@ -79,7 +79,7 @@ const inApp = (context: Context) => shellOf(context, "wiki", "deployment/wiki");
 
 /** Runs the job `upload` of the template with the AWS CLI, without the variables of the application. */
 function upload(context: Context, project: string): Promise<string> {
-  const template = parse(docsFile("ci/gitlab-site.yml")) as {
+  const template = parse(docsFile("pulumi/ci/gitlab-site.yml")) as {
     variables: Record<string, string>;
     upload: { script: string[] };
   };

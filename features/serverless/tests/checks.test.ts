@@ -75,7 +75,7 @@ describe("a ready-made application", () => {
       .map(([use, entry]) => ({ ...entry.example, use, hostname: "app.example.org" }))
       .filter((entry) => refusals(entry).length === 0)
       .map(({ use }) => use);
-    // docs/serverless.md lists them.
+    // docs/features/serverless.md lists them.
     expect(sleepers).toEqual(["element", "litellm", "mcpo", "searxng", "website"]);
   });
 

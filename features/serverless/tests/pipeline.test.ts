@@ -10,7 +10,10 @@ import { root } from "../../../config/base/root";
 
 /* The job `deploy` of the CI template, with a release whose `kn` prints its arguments. */
 
-const template = readFileSync(path.join(root, "docs", "ci", "gitlab-tenant-knative.yml"), "utf8");
+const template = readFileSync(
+  path.join(root, "docs", "pulumi", "ci", "gitlab-tenant-knative.yml"),
+  "utf8",
+);
 const script = (valueAt(parse(template) as Json, "deploy", "script") as string[]).join("\n");
 const kn = '#!/bin/sh\necho "kn $*"\n';
 const release = mkdtempSync(path.join(tmpdir(), "kn-release-"));

@@ -25,7 +25,7 @@ import { alice, bob, guideExample, type Stage } from "./stage";
 /** The lines of the job `deploy`, as a runner joins them. */
 function deployScript(): string {
   const template = parse(
-    readFileSync(path.join(root, "docs", "ci", "gitlab-tenant.yml"), "utf8"),
+    readFileSync(path.join(root, "docs", "pulumi", "ci", "gitlab-tenant.yml"), "utf8"),
   ) as Json;
   const lines = [
     valueAt(template, ".cluster", "before_script"),

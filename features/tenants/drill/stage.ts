@@ -45,7 +45,7 @@ export const objectsIn = (text: string): readonly ApiObject[] =>
 /** The web service of the tenant's page, with its placeholders. */
 export const guideExample = (): string =>
   /^```yaml\n(# deploy\/web.yaml\n[^]*?)^```$/m.exec(
-    readFileSync(path.join(root, "docs", "tenant-guide.md"), "utf8"),
+    readFileSync(path.join(root, "docs", "features", "tenant-guide.md"), "utf8"),
   )?.[1] ?? "";
 
 const gatewayDefinition = (plural: string): readonly ApiObject[] =>

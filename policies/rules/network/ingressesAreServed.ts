@@ -19,7 +19,7 @@ export const ingressesAreServed = programRule(
     severity: "medium",
     enforcementLevel: "advisory",
     remediationSteps:
-      "remove the Ingress, and publish its Service with `publicRoute` (docs/custom-code.md#a-helm-chart).",
+      "remove the Ingress, and publish its Service with `publicRoute` (docs/pulumi/custom-code.md#a-helm-chart).",
     thresholds: {},
   },
   ({ inputs }, _settings, report) => {

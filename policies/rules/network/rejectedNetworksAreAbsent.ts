@@ -30,7 +30,7 @@ export const rejectedNetworksAreAbsent = rejectionRule(
     description: "No Tailscale, MetalLB, kube-vip or ingress-nginx is installed.",
     severity: "high",
     enforcementLevel: "advisory",
-    remediationSteps: "see docs/decisions.md for the alternative.",
+    remediationSteps: "see docs/reference/decisions.md for the alternative.",
   },
   rejected,
 );

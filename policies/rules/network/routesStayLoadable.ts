@@ -7,7 +7,8 @@ export const routesStayLoadable = resourceRule(
     description: "No route has a value that Envoy may reject, for example once a Service is gone.",
     severity: "medium",
     enforcementLevel: "advisory",
-    remediationSteps: "compare it with docs/custom-code.md#routes: Envoy may reject all routes.",
+    remediationSteps:
+      "compare it with docs/pulumi/custom-code.md#routes: Envoy may reject all routes.",
     thresholds: {},
   },
   routeFaults("possibly"),

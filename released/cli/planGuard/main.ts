@@ -6,7 +6,7 @@ import { optionWords, runAlias } from "../../../cli/commandLine/alias";
 /* Alias of `hybrid plan-guard`. Its exit code is 2 after any error. */
 
 const usage = `usage: plan-guard [options] <plan.json, or - for standard input>
-  --overrides <file>    YAML list of accepted violations, see docs/plan-guard.md
+  --overrides <file>    YAML list of accepted violations, see docs/pulumi/plan-guard.md
   --saved-plan <file>   the file that 'pulumi preview --save-plan' wrote in the same run
   --summary <file>      write the summary to this file as well, in Markdown`;
 

@@ -77,7 +77,7 @@ it.each(["status", "outdated", "app password wiki"])(
 
 it("names the folder of the manual in its help", () => {
   const [, folder = ""] = /messages name are in (.+)\n$/.exec(parse("hybrid --help").stdout) ?? [];
-  expect(readdirSync(folder)).toContain("commands.md");
+  expect(readdirSync(folder)).toContain("runbooks");
 });
 
 it.each([

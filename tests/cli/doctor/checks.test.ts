@@ -79,10 +79,10 @@ describe("the check of the Hetzner tokens", () => {
 });
 
 describe("the check of the Proxmox token", () => {
-  it("requires the same privileges as docs/production.md and the lab", async () => {
+  it("requires the same privileges as docs/start/production.md and the lab", async () => {
     expect(outcomes(await check("proxmox"))).toEqual(["ok proxmoxApiToken"]);
     expect([...requiredPrivileges].toSorted()).toEqual(ownerPrivileges.toSorted());
-    const page = readFileSync(path.join(__dirname, "../../../docs/production.md"), "utf8");
+    const page = readFileSync(path.join(__dirname, "../../../docs/start/production.md"), "utf8");
     const [, role = ""] = /pveum role add hybrid --privs "([^"]+)"/.exec(page) ?? [];
     expect(role.match(/[\w.]+/g)?.toSorted()).toEqual([...requiredPrivileges].toSorted());
   });

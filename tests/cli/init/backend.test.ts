@@ -14,7 +14,7 @@ afterAll(() => {
   rmSync(directory, { recursive: true });
 });
 
-const page = readFileSync(path.join(root, "docs", "production.md"), "utf8");
+const page = readFileSync(path.join(root, "docs", "start", "production.md"), "utf8");
 const documented = [...new Set(page.match(/s3:\/\/[^\s'`]+/g))];
 
 async function loginError(url: string): Promise<unknown> {

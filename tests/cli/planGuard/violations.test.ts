@@ -92,8 +92,11 @@ describe("a replacement or deletion", () => {
     ]);
   });
 
-  it("of each type in docs/plan-guard.md is a violation, even without `protect`", () => {
-    const page = readFileSync(path.resolve(__dirname, "../../../docs/plan-guard.md"), "utf8");
+  it("of each type in docs/pulumi/plan-guard.md is a violation, even without `protect`", () => {
+    const page = readFileSync(
+      path.resolve(__dirname, "../../../docs/pulumi/plan-guard.md"),
+      "utf8",
+    );
     const types = [...page.matchAll(/^\| `([^`]+:[^`]+)`/gm)].map(([, type = ""]) => type);
     const isRefused = types.map(
       (type) => rulesOf([{ type, name: "x", action: "delete" }]).length > 0,

@@ -48,11 +48,15 @@ it("is absent for a supported Talos, and from a plan without a change", () => {
 it.each([
   [
     "v1.33.9",
-    ["Kubernetes 1.33 gets no security updates: they ended on 2026-06-28 (docs/upgrades.md)"],
+    [
+      "Kubernetes 1.33 gets no security updates: they ended on 2026-06-28 (docs/operate/upgrades.md)",
+    ],
   ],
   [
     "v1.34.3",
-    ["Kubernetes 1.34 gets no security updates: they ended on 2026-10-27 (docs/upgrades.md)"],
+    [
+      "Kubernetes 1.34 gets no security updates: they ended on 2026-10-27 (docs/operate/upgrades.md)",
+    ],
   ],
   ["v1.35.4", []],
 ])("names the end of the updates of Kubernetes %s in one line", (kubernetesVersion, lines) => {

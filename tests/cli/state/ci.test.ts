@@ -4,7 +4,7 @@ import { parse } from "yaml";
 import { runSync } from "../../../config/base/processes";
 
 const root = path.join(__dirname, "..", "..", "..");
-const directory = path.join(root, "docs", "ci");
+const directory = path.join(root, "docs", "pulumi", "ci");
 
 const read = (file: string): { readonly text: string; readonly content: unknown } => {
   const text = readFileSync(path.join(directory, file), "utf8");
@@ -141,7 +141,7 @@ describe("the variable that skips checkpoints", () => {
       );
   }
 
-  it.each(globSync("{docs/ci,.github/workflows}/*.{yml,yaml}", { cwd: root }))(
+  it.each(globSync("{docs/pulumi/ci,.github/workflows}/*.{yml,yaml}", { cwd: root }))(
     "is set for each plain preview of %s, and for nothing else",
     (file) => {
       expect(faultsIn(readFileSync(path.join(root, file), "utf8"))).toEqual([]);

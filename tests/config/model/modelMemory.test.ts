@@ -70,8 +70,8 @@ describe("memoryBudget", () => {
   });
 });
 
-describe("the table of models in docs/inference.md", () => {
-  const rows = readFileSync(path.join(root, "docs", "inference.md"), "utf8")
+describe("the table of models in docs/features/inference.md", () => {
+  const rows = readFileSync(path.join(root, "docs", "features", "inference.md"), "utf8")
     .split("\n")
     .map((line) =>
       /^\| ([a-z0-9./-]+:\S+) +\| (\d+) +\| (\d+) +\| (\d+) +\| (\d+) GB +\|$/.exec(line),

@@ -72,14 +72,14 @@ describe.each([
 
 /** The items below "Changes:" that name a key. */
 const listedRules = (key: string): readonly string[] =>
-  (generatedFiles()["docs/configuration.md"]?.match(/^- `.*/gm) ?? []).filter((line) =>
+  (generatedFiles()["docs/reference/configuration.md"]?.match(/^- `.*/gm) ?? []).filter((line) =>
     line.split("`: ")[0]?.concat("`").includes(`\`${key}\``),
   );
 
 it.each([
   [
     "home.proxmox.vlanId",
-    "**Refused** ([move-vms.md](runbooks/move-vms.md#another-bridge-or-vlan)).",
+    "**Refused** ([move-vms.md](../runbooks/move-vms.md#another-bridge-or-vlan)).",
   ],
   ["home.proxmox.diskDatastore", "**Refused**: a VM keeps its disks."],
   ["[].serverType", "Node by node."],

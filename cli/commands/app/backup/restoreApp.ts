@@ -101,7 +101,7 @@ function restorable(
   if (own.length > 0 && !(needsAll && failures.length > 0)) return own;
   const lack =
     holders.length > own.length
-      ? `${name}: is restored by a runbook. Fix: follow docs/restore.md#the-platform`
+      ? `${name}: is restored by a runbook. Fix: follow docs/operate/restore.md#the-platform`
       : `${name}: has no volume backup, and no database or bucket with a backup. Fix: 'hybrid backups' lists the names`;
   const unchecked = failures.map((cause) => `${name}: cannot look for all its data: ${cause}`);
   throw new Error([...(own.length === 0 ? [lack] : []), ...unchecked].join("\n"));

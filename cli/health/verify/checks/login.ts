@@ -62,13 +62,13 @@ function noDocument({ isOwn, clientId }: Login, isUnknownPath: boolean): Diagnos
   if (!isOwn) {
     return {
       cause: `the provider is down, has another issuer, or lacks the client ${clientId}`,
-      fix: "docs/login.md#another-provider",
+      fix: "docs/features/login.md#another-provider",
     };
   }
   return isUnknownPath
     ? {
         cause: `Authentik lacks the client ${clientId}`,
-        fix: "hybrid up; if it changes nothing, docs/login.md#changes-in-the-web-interface",
+        fix: "hybrid up; if it changes nothing, docs/features/login.md#changes-in-the-web-interface",
       }
     : {
         cause: "Authentik is not ready, or the Gateway or a proxy responds in its place",

@@ -25,7 +25,7 @@ const noVault = {
 };
 const noExternalVault = {
   cause: "the external OpenBao is unreachable, sealed, or not configured for this cluster",
-  fix: "docs/secrets.md#an-external-openbao",
+  fix: "docs/applications/secrets.md#an-external-openbao",
 };
 const noOperator = {
   cause: "External Secrets does not run",

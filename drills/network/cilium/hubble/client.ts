@@ -15,10 +15,11 @@ import { blocksOf } from "../../../harness/runbooks/page";
 
 /** The words of the manual's command that starts with this text. */
 export function documentedCommand(start: string): readonly string[] {
-  const line = blocksOf("../hubble.md")
+  const line = blocksOf("../features/hubble.md")
     .flatMap(({ content }) => content.split("\n"))
     .find((text) => text.startsWith(start));
-  if (line === undefined) throw new Error(`docs/hubble.md: no command starts with '${start}'`);
+  if (line === undefined)
+    throw new Error(`docs/features/hubble.md: no command starts with '${start}'`);
   return line.replace(/ *#.*/, "").split(" ");
 }
 
