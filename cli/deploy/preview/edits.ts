@@ -14,7 +14,6 @@ import { sharedStorageClass } from "../../../config/sections/sharedStorage";
 import { toStrings } from "../../../config/base/values";
 import { groupBy } from "../../base/groupBy";
 import { table } from "../../base/terminal/table";
-import { requestedSize } from "../../stack/cluster/objects";
 import { needsReboot, restartsBy } from "../guard/restarts";
 import {
   type KeyEdit,
@@ -51,7 +50,8 @@ const isWorkload = ({ kind }: PreviewedChange): boolean =>
 const isStopped = (workload: Json): boolean =>
   textAt(workload, "metadata", "annotations", stoppedAnnotation) === "true";
 
-const sizeOf = (claim: Json): number => Number.parseFloat(requestedSize(claim)) || 0;
+const sizeOf = (claim: Json): number =>
+  Number.parseFloat(textAt(claim, "spec", "resources", "requests", "storage")) || 0;
 
 function newAppText(name: string, own: readonly PreviewedChange[], all: PreviewEvents): string {
   const workload = own.find(

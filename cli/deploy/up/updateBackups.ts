@@ -17,7 +17,6 @@ import { type FoundHolders, findHolders } from "../../backups/data/searches";
 import { regularOf } from "../../backups/data/selection";
 import { takeBackups } from "../../backups/data/take";
 import { shortId } from "../../backups/data/text";
-import { nameOf, namespaceOf } from "../../stack/cluster/objects";
 import { extended } from "../../stack/context";
 import type { Plan } from "../guard/plan";
 import { imagesOf, versionChanges } from "../preview/versionChanges";
@@ -52,11 +51,12 @@ function callsOf(settings: Settings, { resources }: Plan): readonly Call[] {
   const objects = resources.map(({ after }) => (after?.inputs ?? {}) as Json);
   // An application in TypeScript has a policy in each namespace that it calls.
   const inCode = objects
-    .filter(
-      (policy) =>
-        textAt(policy, "kind") === "CiliumNetworkPolicy" && nameOf(policy).startsWith("from."),
-    )
-    .map((policy) => [nameOf(policy).replace("from.", ""), namespaceOf(policy)] as const);
+    .filter((object) => textAt(object, "kind") === "CiliumNetworkPolicy")
+    .flatMap((policy): Call[] => {
+      const name = textAt(policy, "metadata", "name");
+      if (!name.startsWith("from.")) return [];
+      return [[name.replace("from.", ""), textAt(policy, "metadata", "namespace")]];
+    });
   return [
     ...all.flatMap(({ name, calls }) =>
       [...new Set(calls)].map((callee) => [name, callee] as const),

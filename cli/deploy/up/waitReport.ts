@@ -1,13 +1,6 @@
 import { containersOf, ImagePulls } from "../../../components/kubernetes/imagePulls";
 import { isReady } from "../../../components/kubernetes/readiness";
-import {
-  type Json,
-  type JsonObject,
-  objectAt,
-  objectsAt,
-  textAt,
-  valueAt,
-} from "../../../config/base/json";
+import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import type { Container, Pod, PodSpec } from "../../../config/base/kubernetes/kinds/builtIn";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { printable } from "../../base/terminal/printable";
@@ -39,24 +32,24 @@ const ownerLabels: Readonly<Record<string, string>> = {
 };
 
 /** @returns undefined for an object without pods */
-function podSelector(object: Json): string | undefined {
+function podSelector(object: JsonObject): string | undefined {
   const group = textAt(object, "apiVersion").replace(/\/.*/, "");
   const label = ownerLabels[`${group}/${textAt(object, "kind")}`];
   if (label !== undefined) return `${label}=${nameOf(object)}`;
   if (group === "operator.knative.dev") return "";
-  return selectorOf(valueAt(object, "spec", "selector")) || undefined;
+  return selectorOf(objectAt(object, "spec", "selector")) || undefined;
 }
 
 const imagesOf = (podSpec: PodSpec): readonly string[] =>
   containersOf(podSpec).map(({ image = "" }: Container) => image);
 
-const unmetConditions = (object: Json): readonly string[] =>
+const unmetConditions = (object: JsonObject): readonly string[] =>
   objectsAt(object, "status", "conditions")
     .filter(({ type, status }) => (status === "True") === textAt(type).includes("Fail"))
     .map((condition) => `${textAt(condition, "type")}: ${reasonOf(condition)}`);
 
 /** Knative asks the registry for the digest of a new revision, and creates no pod without it. */
-const isUnresolved = (object: Json, image: string): boolean =>
+const isUnresolved = (object: JsonObject, image: string): boolean =>
   valueAt(object, "status", "observedGeneration") === valueAt(object, "metadata", "generation") &&
   unmetConditions(object).some(
     (text) =>
@@ -86,7 +79,7 @@ export class WaitReport {
   public async observe(api: ClusterReader, waitedSeconds: number): Promise<readonly string[]> {
     this.wrongImage = undefined;
     const isRelease = this.resource.type === resourceType.release;
-    const object = isRelease ? null : await this.#read(api);
+    const object = isRelease ? {} : await this.#read(api);
     const images = [
       ...imagesOf(objectAt(object, "spec", "template", "spec")),
       // A PostgreSQL cluster.
@@ -125,17 +118,17 @@ export class WaitReport {
     return fresh.flatMap(([key]) => this.#shown.get(key) ?? []);
   }
 
-  async #read(api: ClusterReader): Promise<Json> {
+  async #read(api: ClusterReader): Promise<JsonObject> {
     if (this.#path === undefined) {
       const apiVersion = textAt(this.#inputs, "apiVersion");
       const base = apiVersion === "v1" ? "/api/v1" : `/apis/${apiVersion}`;
       const discovery = await api.ask({ method: "GET", path: base });
       const served = servedResource(discovery, textAt(this.#inputs, "kind"));
-      if (served === undefined) return null;
+      if (served === undefined) return {};
       const scope = served.namespaced === true ? `/namespaces/${this.#namespace}` : "";
-      this.#path = `${base}${scope}/${served.name ?? ""}/${nameOf(this.#inputs)}`;
+      this.#path = `${base}${scope}/${served.name ?? ""}/${textAt(this.#inputs, "metadata", "name")}`;
     }
-    return api.ask({ method: "GET", path: this.#path });
+    return objectAt(await api.ask({ method: "GET", path: this.#path }));
   }
 
   async #unreadyPods(api: ClusterReader, labelSelector?: string): Promise<readonly Pod[]> {

@@ -170,7 +170,7 @@ function shortageCause(context: StatusContext, workload: Workload): Cause {
   const isChanging = age < settlingSeconds || hasUnseenChange(cluster, workload);
   if (ofJob || isChanging || !pods.every(isActive))
     return startingCause("its pod is being created or replaced");
-  const detail = phaseOf(object);
+  const detail = workload.kind === "Cluster" ? phaseOf(workload.object) : "";
   return { kind: "unready", cause: `${kind} ${name} lacks a pod`, detail, next };
 }
 

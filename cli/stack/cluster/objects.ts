@@ -1,58 +1,101 @@
-import {
-  type Json,
-  objectAt,
-  objectsAt,
-  templateText,
-  textAt,
-  valueAt,
-} from "../../../config/base/json";
+import { ownValue } from "../../../config/base/json";
 import type {
+  Node,
   OwnerReference,
   PersistentVolume,
   PersistentVolumeClaim,
+  Pod,
+  PodTemplate,
+  Secret,
+  Selector,
+  VolumeAttachment,
 } from "../../../config/base/kubernetes/kinds/builtIn";
-import type { Condition } from "../../../config/base/kubernetes/kinds/live";
+import type {
+  Condition,
+  CustomObject,
+  KubernetesObject,
+  ObjectWithConditions,
+} from "../../../config/base/kubernetes/kinds/live";
 import {
   tenantBackupClass,
   tenantPriorityClass,
 } from "../../../config/base/kubernetes/tenantLabel";
 
-export const nameOf = (object: Json | undefined): string => textAt(object, "metadata", "name");
-export const namespaceOf = (object: Json): string => textAt(object, "metadata", "namespace");
-export const qualifiedName = (object: Json): string => `${namespaceOf(object)}/${nameOf(object)}`;
-export const nodeNameOf = (pod: Json): string => textAt(pod, "spec", "nodeName");
-export const labelOf = (object: Json | undefined, key: string): string =>
-  textAt(object, "metadata", "labels", key);
-export const annotationOf = (object: Json | undefined, key: string): string =>
-  textAt(object, "metadata", "annotations", key);
-export const uidOf = (object: Json): string => textAt(object, "metadata", "uid");
-export const createdAt = (object: Json): string => textAt(object, "metadata", "creationTimestamp");
-export const isDeleted = (object: Json | undefined): boolean =>
-  textAt(object, "metadata", "deletionTimestamp") !== "";
-export const phaseOf = (object: Json | undefined): string => textAt(object, "status", "phase");
-export const hasEnded = (pod: Json): boolean => ["Succeeded", "Failed"].includes(phaseOf(pod));
-export const isCordoned = (node: Json): boolean => valueAt(node, "spec", "unschedulable") === true;
+/* The fields that many commands read. A missing text is "", because Kubernetes omits an empty one. */
 
-export const secretText = (secret: Json | undefined, key: string): string =>
-  Buffer.from(textAt(secret, "data", key), "base64").toString();
+export const nameOf = (object: KubernetesObject | undefined): string =>
+  object?.metadata?.name ?? "";
+export const namespaceOf = (object: KubernetesObject): string => object.metadata?.namespace ?? "";
+export const qualifiedName = (object: KubernetesObject): string =>
+  `${namespaceOf(object)}/${nameOf(object)}`;
+export const uidOf = (object: KubernetesObject): string => object.metadata?.uid ?? "";
+export const createdAt = (object: KubernetesObject): string =>
+  object.metadata?.creationTimestamp ?? "";
+export const isDeleted = (object: KubernetesObject | undefined): boolean =>
+  Boolean(object?.metadata?.deletionTimestamp);
 
-export const findNamed = <One extends Json>(objects: readonly One[], name: string) =>
-  objects.find((one) => nameOf(one) === name);
+export const labelOf = (object: KubernetesObject | undefined, key: string): string =>
+  ownValue(object?.metadata?.labels ?? {}, key) ?? "";
+export const annotationOf = (object: KubernetesObject | undefined, key: string): string =>
+  ownValue(object?.metadata?.annotations ?? {}, key) ?? "";
+
+type ObjectWithPhase = CustomObject<{ status: { phase: string } }>;
+
+export const phaseOf = (object: ObjectWithPhase | undefined): string => object?.status?.phase ?? "";
+
+export const conditionOf = (
+  object: ObjectWithConditions | undefined,
+  type: string,
+): Condition | undefined =>
+  object?.status?.conditions?.find((condition) => condition.type === type);
+
+export const hasCondition = (
+  object: ObjectWithConditions | undefined,
+  type: string,
+  status = "True",
+): boolean => conditionOf(object, type)?.status === status;
+
+export const findNamed = <Kind extends KubernetesObject>(
+  objects: readonly Kind[],
+  name: string,
+): Kind | undefined => objects.find((object) => nameOf(object) === name);
 
 /** The last of those with the latest time. @param timeOf ISO 8601, in UTC */
-export const newestBy = <One>(all: readonly One[], timeOf: (one: One) => string): One | undefined =>
-  all.toSorted((one, other) => timeOf(one).localeCompare(timeOf(other))).at(-1);
+export const newestBy = <Item>(
+  items: readonly Item[],
+  timeOf: (item: Item) => string,
+): Item | undefined =>
+  items.toSorted((first, second) => timeOf(first).localeCompare(timeOf(second))).at(-1);
 
 /** `matchLabels` of a label selector, as a query takes them. */
-export const selectorOf = (selector: Json | undefined): string =>
-  Object.entries(objectAt(selector, "matchLabels"))
-    .map(([key, value]) => `${key}=${templateText(value)}`)
+export const selectorOf = (selector: Selector | undefined): string =>
+  Object.entries(selector?.matchLabels ?? {})
+    .map(([key, value]) => `${key}=${value}`)
     .join(",");
 
+export const nodeNameOf = (podOrAttachment: CustomObject<{ spec: { nodeName: string } }>): string =>
+  podOrAttachment.spec?.nodeName ?? "";
+
+export const hasEnded = (pod: ObjectWithPhase): boolean =>
+  ["Succeeded", "Failed"].includes(phaseOf(pod));
+
+/** Whether a pod has neither ended nor been deleted. */
+export const isActive = (pod: ObjectWithPhase): boolean => !hasEnded(pod) && !isDeleted(pod);
+
+/** The owner reference of the controller that recreates an object. */
+export const controllerOf = (object: KubernetesObject): OwnerReference | undefined =>
+  object.metadata?.ownerReferences?.find(({ controller }) => controller === true);
+
+export const isOfJob = (pod: Pod): boolean => controllerOf(pod)?.kind === "Job";
+
+/** Maintenance neither waits for such a pod nor trusts its labels: a tenant could block every upgrade. */
+export const isOfTenant = (pod: PodTemplate): boolean =>
+  [tenantPriorityClass, tenantBackupClass].some((name) => name === pod.spec?.priorityClassName);
+
 /** The claims that a pod, or the template of one, mounts. */
-export const claimNamesOf = (pod: Json): readonly string[] =>
-  objectsAt(pod, "spec", "volumes")
-    .map((volume) => textAt(volume, "persistentVolumeClaim", "claimName"))
+export const claimNamesOf = (pod: PodTemplate): readonly string[] =>
+  (pod.spec?.volumes ?? [])
+    .map((volume) => volume.persistentVolumeClaim?.claimName ?? "")
     .filter(Boolean);
 
 export const storageClassOf = (
@@ -63,42 +106,24 @@ export const storageClassOf = (
 export const volumeNameOf = (claim: PersistentVolumeClaim): string => claim.spec?.volumeName ?? "";
 
 /** The size that a claim requests, such as `10Gi`. */
-export const requestedSize = (claim: Json | undefined): string =>
-  textAt(claim, "spec", "resources", "requests", "storage");
+export const requestedSize = (claim: PersistentVolumeClaim | undefined): string =>
+  claim?.spec?.resources?.requests?.["storage"] ?? "";
 
 export const attachmentsPath = "/apis/storage.k8s.io/v1/volumeattachments";
 
 /** The name of the PersistentVolume of a VolumeAttachment. */
-export const attachedVolumeOf = (attachment: Json): string =>
-  textAt(attachment, "spec", "source", "persistentVolumeName");
+export const attachedVolumeOf = (attachment: VolumeAttachment): string =>
+  attachment.spec?.source?.persistentVolumeName ?? "";
 
-/** The owner reference of the controller that recreates a pod. */
-export const controllerOf = (pod: Json): OwnerReference | undefined =>
-  objectsAt(pod, "metadata", "ownerReferences").find(({ controller }) => controller === true);
+export const isCordoned = (node: Pick<Node, "metadata" | "spec">): boolean =>
+  node.spec?.unschedulable === true;
 
-export const isOfJob = (pod: Json): boolean => textAt(controllerOf(pod), "kind") === "Job";
+/** The `InternalIP` of a VPS is its public address. */
+export const nodeAddressOf = (node: Node | undefined, type = "InternalIP"): string =>
+  node?.status?.addresses?.find((address) => address.type === type)?.address ?? "";
 
-/** Maintenance neither waits for such a pod nor trusts its labels: a tenant could block every upgrade. */
-export const isOfTenant = (pod: Json): boolean =>
-  [tenantPriorityClass, tenantBackupClass].some(
-    (name) => name === textAt(pod, "spec", "priorityClassName"),
-  );
-
-/** Whether a pod has neither ended nor been deleted. */
-export const isActive = (pod: Json): boolean => !hasEnded(pod) && !isDeleted(pod);
+export const secretText = (secret: Secret | undefined, key: string): string =>
+  Buffer.from(ownValue(secret?.data ?? {}, key) ?? "", "base64").toString();
 
 /** The PostgreSQL clusters of all namespaces. */
 export const databasesPath = "/apis/postgresql.cnpg.io/v1/clusters";
-
-export const conditionOf = (object: Json | undefined, type: string): Condition | undefined =>
-  objectsAt(object, "status", "conditions").find((condition) => condition["type"] === type);
-
-export const hasCondition = (object: Json | undefined, type: string, status = "True"): boolean =>
-  textAt(conditionOf(object, type), "status") === status;
-
-/** The `InternalIP` of a VPS is its public address. */
-export const nodeAddressOf = (node: Json | undefined, type = "InternalIP"): string =>
-  textAt(
-    objectsAt(node, "status", "addresses").find((one) => one["type"] === type),
-    "address",
-  );

@@ -135,7 +135,7 @@ export async function synchronize({ stage }: Context, app: string, token: string
     await kubectl("create", "secret", "generic", app, `--from-literal=token=${token}`);
   const metadata = {
     annotations: objectAt(source, "metadata", "annotations"),
-    ownerReferences: [{ ...owner, uid: uidOf(source), controller: true }],
+    ownerReferences: [{ ...owner, uid: uidOf(objectAt(source)), controller: true }],
   };
   const patch = JSON.stringify({ metadata, data: { token: btoa(token) } });
   await kubectl("patch", "secret", app, "--type=merge", `--patch=${patch}`);
