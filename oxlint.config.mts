@@ -312,7 +312,7 @@ const errors = (plugin: string, names: string): Record<string, "error"> =>
 // `strictTypeChecked` and `stylisticTypeChecked`.
 const generalRules = `
   no-array-constructor no-case-declarations no-empty no-empty-function no-fallthrough no-prototype-builtins
-  no-regex-spaces no-useless-assignment no-useless-constructor no-var prefer-const prefer-rest-params
+  no-nested-ternary no-regex-spaces no-useless-assignment no-useless-constructor no-var prefer-const prefer-rest-params
   prefer-spread preserve-caught-error`;
 const typeScriptRules = `
   adjacent-overload-signatures array-type ban-tslint-comment class-literal-property-style
