@@ -16,9 +16,9 @@ export class FixableError extends Error {
 }
 
 /** What a caught error reports, without its fix. */
-export const problemOf = (error: unknown): string =>
+export const problemOfError = (error: unknown): string =>
   error instanceof FixableError ? error.problem : messageOf(error);
 
 /** The fix of a caught error, if it has one. */
-export const fixOf = (error: unknown): string | undefined =>
+export const fixOfError = (error: unknown): string | undefined =>
   error instanceof FixableError ? error.fix : undefined;

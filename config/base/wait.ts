@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { problemOf } from "./fixableError";
+import { problemOfError } from "./fixableError";
 import { messageOf } from "./messageOf";
 
 /* The wait of the commands and of the hooks. Each caller states its limit, what it tolerates, and what it prints. */
@@ -57,7 +57,7 @@ const systemClock: Clock = {
 
 class FailedLook extends NotYet {
   public constructor(public readonly error: unknown) {
-    super(problemOf(error));
+    super(problemOfError(error));
   }
 }
 

@@ -2,7 +2,7 @@ import { isUtf8 } from "node:buffer";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import type { Features } from "../model/features/feature";
-import { FixableError, fixOf, problemOf } from "../base/fixableError";
+import { FixableError, fixOfError, problemOfError } from "../base/fixableError";
 import { stackNames } from "../base/pulumi/stackNames";
 import { parseStackFile } from "./stackText";
 import type { ParsedStackFile } from "./parsedStackFile";
@@ -38,7 +38,7 @@ function readWith(file: string, parse: (text: string) => ParsedStackFile): Parse
   try {
     return parse(text);
   } catch (error) {
-    throw refusal(problemOf(error), fixOf(error));
+    throw refusal(problemOfError(error), fixOfError(error));
   }
 }
 

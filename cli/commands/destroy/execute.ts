@@ -1,4 +1,4 @@
-import { problemOf } from "../../../config/base/fixableError";
+import { problemOfError } from "../../../config/base/fixableError";
 import { messageOf } from "../../../config/base/messageOf";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { isTransient, NotYet } from "../../base/wait";
@@ -46,7 +46,7 @@ function untilDone(
   const whileLost = (error: unknown): NotYet => {
     const cause = (error as Error).cause ?? error;
     if (!isTransient(cause)) throw error;
-    return new NotYet(problemOf(cause));
+    return new NotYet(problemOfError(cause));
   };
   return wait.until(() => look().catch(whileLost), { what, seconds: 180, pollSeconds: 2 });
 }

@@ -6,7 +6,7 @@ import {
   zonesPath,
 } from "../../../components/dns/synchronize";
 import { gatewayName, gatewayNamespace } from "../../../components/gateway/gateway";
-import { fixOf } from "../../../config/base/fixableError";
+import { fixOfError } from "../../../config/base/fixableError";
 import { messageOf } from "../../../config/base/messageOf";
 import type { Plan } from "../guard/plan";
 import type { UpContext } from "./context";
@@ -43,7 +43,7 @@ export async function completeRecords(
   } catch (error) {
     signal.throwIfAborted();
     const message = messageOf(error);
-    const hasOwnFix = fixOf(error) !== undefined;
+    const hasOwnFix = fixOfError(error) !== undefined;
     progress.say(hasOwnFix ? message : `dns.zones: ${message}. Fix: hybrid up`);
     return false;
   }

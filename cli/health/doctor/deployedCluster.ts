@@ -1,4 +1,4 @@
-import { fixOf, problemOf } from "../../../config/base/fixableError";
+import { fixOfError, problemOfError } from "../../../config/base/fixableError";
 import { PulumiError } from "../../../config/base/pulumi/error";
 import { UnavailableError } from "../../base/unavailableError";
 import type { Cluster } from "../../stack/cluster/cluster";
@@ -15,7 +15,7 @@ export async function deployedCluster({
     return (await administrator()).cluster.impatient;
   } catch (error) {
     // A PulumiError arrives here for an invalid state, which its general fix does not mend.
-    const fix = error instanceof PulumiError ? undefined : fixOf(error);
-    throw new UnavailableError(problemOf(error), fix ?? `hybrid status --stack ${stack}`);
+    const fix = error instanceof PulumiError ? undefined : fixOfError(error);
+    throw new UnavailableError(problemOfError(error), fix ?? `hybrid status --stack ${stack}`);
   }
 }

@@ -1,4 +1,4 @@
-import { FixableError, problemOf } from "../../../config/base/fixableError";
+import { FixableError, problemOfError } from "../../../config/base/fixableError";
 
 /** A backup or restore failed. The message contains the reason and the fix. */
 export class BackupError extends FixableError {
@@ -23,7 +23,7 @@ export class BackupError extends FixableError {
 }
 
 export const summaryOf = (error: unknown): string =>
-  error instanceof BackupError ? error.summary : problemOf(error);
+  error instanceof BackupError ? error.summary : problemOfError(error);
 
 /** The options or `backup.yaml` are invalid. */
 export class BackupSettingsError extends BackupError {

@@ -1,5 +1,5 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { fixOf, problemOf } from "../../../config/base/fixableError";
+import { fixOfError, problemOfError } from "../../../config/base/fixableError";
 import { messageOf } from "../../../config/base/messageOf";
 import { MissingProgramError } from "../../../config/base/processes";
 import { unknownValue } from "../../../config/base/pulumi/engineValues";
@@ -66,8 +66,10 @@ function render(source: Source, context: ChartContext): Promise<Rendering> | Ren
 }
 
 function reasonOf(error: unknown): string {
-  const command = fixOf(error);
-  return command === undefined ? problemOf(error) : `${problemOf(error)}; run \`${command}\``;
+  const command = fixOfError(error);
+  return command === undefined
+    ? problemOfError(error)
+    : `${problemOfError(error)}; run \`${command}\``;
 }
 
 /** The resource with its objects in place of its arguments, or with the reason why they are unknown. */
