@@ -170,7 +170,8 @@ function shortageCause(context: StatusContext, workload: Workload): Cause {
   const isChanging = age < settlingSeconds || hasUnseenChange(cluster, workload);
   if (ofJob || isChanging || !pods.every(isActive))
     return startingCause("its pod is being created or replaced");
-  const detail = workload.kind === "Cluster" ? phaseOf(workload.object) : "";
+  const hasPhase = workload.kind === "Cluster" || workload.kind === "Pod";
+  const detail = hasPhase ? phaseOf(workload.object) : "";
   return { kind: "unready", cause: `${kind} ${name} lacks a pod`, detail, next };
 }
 
