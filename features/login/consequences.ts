@@ -1,4 +1,6 @@
-import { type JsonObject, objectAt, textAt } from "../../config/base/json";
+import { type JsonObject, objectAt } from "../../config/base/json";
+import type { ConfigMap } from "../../config/base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../config/base/kubernetes/kinds/live";
 import { formatValue } from "../../config/problems/problem";
 import type { CoreSettings } from "../../config/sections/settings";
 import { issuerOf } from "./provider";
@@ -20,10 +22,10 @@ const deployedIssuers = (resources: JsonObject) =>
     Object.keys(resources)
       .filter((urn) => pattern.test(urn))
       .flatMap((urn) => {
-        const outputs = objectAt(resources, urn, "outputs");
+        const outputs: KubernetesObject = objectAt(resources, urn, "outputs");
         const value = new RegExp(String.raw`\b${key}(?:","value)?[\\": ]+(https://[^\\"\s]+)`);
         const issuer = value.exec(JSON.stringify(outputs))?.[1];
-        const app = textAt(outputs, "metadata", "namespace");
+        const app = outputs.metadata?.namespace ?? "";
         return issuer === undefined ? [] : { issuer, client: client ?? `app-${app}` };
       }),
   );
@@ -51,7 +53,8 @@ function movedAddresses({ people }: LoginSettings, resources: JsonObject): reado
   const urn = Object.keys(resources).find((candidate) =>
     /:ConfigMap::.*\/authentik-blueprint$/.test(candidate),
   );
-  const blueprint = textAt(resources, urn ?? "", "outputs", "data", "blueprint.yaml");
+  const files: ConfigMap = objectAt(resources, urn ?? "", "outputs");
+  const blueprint = files.data?.["blueprint.yaml"] ?? "";
   const deployed = [...blueprint.matchAll(/\{"username": "([^"]+)"\}.*, "email": "([^"]+)"/g)];
   return people.flatMap(({ username, email }, index) => {
     const former = deployed.find((entry) => entry[2]?.toLowerCase() === email.toLowerCase())?.[1];

@@ -1,4 +1,5 @@
-import { type JsonObject, objectAt, textAt } from "../../config/base/json";
+import { type JsonObject, objectAt } from "../../config/base/json";
+import type { Namespace } from "../../config/base/kubernetes/kinds/builtIn";
 import { formatValue } from "../../config/problems/problem";
 import type { CoreSettings } from "../../config/sections/settings";
 import { completeTenants, tenantAnnotations } from "./requests";
@@ -12,10 +13,10 @@ export function tenantConsequences(
 ): readonly string[] {
   const namespaces = Object.keys(resources)
     .filter((urn) => urn.includes(":feature:tenants$kubernetes:core/v1:Namespace::"))
-    .map((urn) => objectAt(resources, urn, "outputs", "metadata"));
+    .map((urn): Namespace => objectAt(resources, urn, "outputs"));
   return completeTenants(own, core).flatMap(({ name, namespace, site }, index) => {
-    const metadata = namespaces.find((candidate) => candidate["name"] === namespace);
-    const deployed = textAt(metadata, "annotations", tenantAnnotations.site);
+    const found = namespaces.find(({ metadata }) => metadata?.name === namespace);
+    const deployed = found?.metadata?.annotations?.[tenantAnnotations.site] ?? "";
     if (deployed === "" || deployed === site) return [];
     return [
       `hybrid:tenants[${index}].site: changes from ${formatValue(deployed)} to ${formatValue(site)}. The volumes of ${name} do not move, so a new pod that mounts one never starts. To keep them usable, set 'site: ${deployed}'`,

@@ -9,7 +9,6 @@ import { type ExportedState, pendingOperations } from "../../../../config/base/p
 import { resourceType } from "../../../../config/base/pulumi/resourceTypes";
 import type { Settings } from "../../../../config/sections/settings";
 import { stackNames } from "../../../../config/base/pulumi/stackNames";
-import { valueAt } from "../../../../config/base/values";
 import type { PurgeContext } from "../../../backups/leftovers/leftover";
 import { UsageError } from "../../../base/command/exitCodes";
 import { backupFoldersOf } from "../../../stack/bucket/folders";
@@ -62,10 +61,11 @@ export function requireOwnBackups(name: string, directory: string, stack: string
 export function requireAbsentFromState(name: string, state: ExportedState, stack: string): void {
   const isUsed = state.deployment.resources.some(({ urn, type, inputs }) => {
     if (type === resourceType.app) return inputs?.["app"] === name;
-    if (type === "kubernetes:core/v1:Namespace") {
-      return valueAt(inputs, "metadata", "name") === name && !isKeptNamespace(urn);
-    }
-    return [valueAt(inputs, "metadata", "namespace"), inputs?.["namespace"]].includes(name);
+    const { metadata }: KubernetesObject = inputs ?? {};
+    if (type === "kubernetes:core/v1:Namespace")
+      return metadata?.name === name && !isKeptNamespace(urn);
+    // A Helm release has no metadata.
+    return [metadata?.namespace, inputs?.["namespace"]].includes(name);
   });
   if (isUsed) {
     const fix = `run 'hybrid up --stack ${stack}' first. If your own code creates it, remove it there`;
