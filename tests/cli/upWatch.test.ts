@@ -23,7 +23,7 @@ const crashed = {
   lastState: { terminated: { exitCode: 3, reason: "Error" } },
 };
 
-function watched(object: typeof deployment & JsonObject = deployment) {
+function watched(object: JsonObject & Record<"apiVersion" | "kind", string> = deployment) {
   const type = `kubernetes:${object.apiVersion}:${object.kind}`;
   const cluster = { pods: [] as Json[], log: "", spec: podSpec(image) as JsonObject, failing: "" };
   const ask = ({ path }: Call): Promise<Json> => {
@@ -179,5 +179,37 @@ describe("a pod that does not start", () => {
     expect(said).toEqual([expect.stringContaining("FailedMount: no disk")]);
     step("kubernetes:apps/v1:Deployment wiki updated (80s)");
     expect(watch.reasons).toEqual([]);
+  });
+});
+
+describe("an object of the owner's kind, whose fields have other types than those of a workload", () => {
+  const failed = { type: "Ready", status: "False", message: "no license" };
+
+  it.each<[string, JsonObject]>([
+    ["a map of containers", { spec: { template: { spec: { containers: { app: { image } } } } } }],
+    ["a null among its containers", { spec: { template: { spec: { containers: [null] } } } }],
+    ["a map as a reason", { status: { conditions: [{ ...failed, reason: { code: 7 } }] } }],
+  ])("has its condition shown with %s", async (_, fields) => {
+    const { pass, said } = watched({
+      ...deployment,
+      apiVersion: "example.org/v1",
+      kind: "Widget",
+      status: { conditions: [failed] },
+      ...fields,
+    });
+    await pass(...Array.from({ length: 6 }, () => undefined));
+    expect(said).toEqual(["Widget wiki: Ready: no license"]);
+  });
+
+  it("selects no pod with a text as its matchLabels", async () => {
+    const spec = { selector: { matchLabels: "app=wiki" } };
+    const { pass, said } = watched({
+      ...deployment,
+      apiVersion: "example.org/v1",
+      kind: "Widget",
+      spec,
+    });
+    await pass(crashed, crashed);
+    expect(said).toEqual([]);
   });
 });

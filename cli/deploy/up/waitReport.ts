@@ -1,18 +1,19 @@
 import { containersOf, ImagePulls } from "../../../components/kubernetes/imagePulls";
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
-import type { Container, Pod, PodSpec } from "../../../config/base/kubernetes/kinds/builtIn";
+import {
+  type JsonObject,
+  objectAt,
+  objectsAt,
+  templateText,
+  textAt,
+  valueAt,
+} from "../../../config/base/json";
+import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { printable } from "../../base/terminal/printable";
-import {
-  type ClusterReader,
-  podReport,
-  problemOf,
-  reasonOf,
-  secretsIn,
-} from "../../health/pods/podReport";
+import { type ClusterReader, podReport, problemOf, secretsIn } from "../../health/pods/podReport";
 import { safeMessage } from "../../health/pods/podText";
-import { isDeleted, nameOf, phaseOf, selectorOf } from "../../stack/cluster/objects";
+import { isDeleted, nameOf, phaseOf } from "../../stack/cluster/objects";
 import type { PlannedResource } from "../guard/plan";
 import { servedResource } from "./servedResource";
 
@@ -37,16 +38,27 @@ function podSelector(object: JsonObject): string | undefined {
   const label = ownerLabels[`${group}/${textAt(object, "kind")}`];
   if (label !== undefined) return `${label}=${nameOf(object)}`;
   if (group === "operator.knative.dev") return "";
-  return selectorOf(objectAt(object, "spec", "selector")) || undefined;
+  const labels = Object.entries(objectAt(object, "spec", "selector", "matchLabels"));
+  return labels.map(([key, value]) => `${key}=${templateText(value)}`).join(",") || undefined;
 }
 
-const imagesOf = (podSpec: PodSpec): readonly string[] =>
-  containersOf(podSpec).map(({ image = "" }: Container) => image);
+const templateImages = (object: JsonObject): readonly string[] =>
+  ["initContainers", "containers"]
+    .flatMap((key) => objectsAt(object, "spec", "template", "spec", key))
+    .map((container) => textAt(container, "image"));
+
+const hasImage = (pod: Pod, image: string): boolean =>
+  containersOf(pod.spec).some((container) => container.image === image);
+
+function conditionText(condition: JsonObject): string {
+  const details = [textAt(condition, "reason"), textAt(condition, "message")].filter(Boolean);
+  return `${textAt(condition, "type")}: ${details.join(": ")}`;
+}
 
 const unmetConditions = (object: JsonObject): readonly string[] =>
   objectsAt(object, "status", "conditions")
     .filter(({ type, status }) => (status === "True") === textAt(type).includes("Fail"))
-    .map((condition) => `${textAt(condition, "type")}: ${reasonOf(condition)}`);
+    .map(conditionText);
 
 /** Knative asks the registry for the digest of a new revision, and creates no pod without it. */
 const isUnresolved = (object: JsonObject, image: string): boolean =>
@@ -81,7 +93,7 @@ export class WaitReport {
     const isRelease = this.resource.type === resourceType.release;
     const object = isRelease ? {} : await this.#read(api);
     const images = [
-      ...imagesOf(objectAt(object, "spec", "template", "spec")),
+      ...templateImages(object),
       // A PostgreSQL cluster.
       textAt(object, "spec", "imageName"),
     ].filter(Boolean);
@@ -89,8 +101,7 @@ export class WaitReport {
     const pods = (await this.#unreadyPods(api, isRelease ? "" : podSelector(object))).filter(
       // The pod of an earlier failed run stays until the new one is ready.
       (pod) =>
-        textAt(object, "kind") !== "Deployment" ||
-        images.every((image) => imagesOf(pod.spec ?? {}).includes(image)),
+        textAt(object, "kind") !== "Deployment" || images.every((image) => hasImage(pod, image)),
     );
     const refused = this.#pulls.observe(pods);
     const isNew = (image: string): boolean =>

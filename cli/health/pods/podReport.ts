@@ -34,7 +34,7 @@ export interface PodProblem {
 /** The state of a container, a condition or an event. */
 type Explained = Pick<Condition, "reason" | "message">;
 
-export const reasonOf = (state: Explained | undefined): string =>
+const reasonOf = (state: Explained | undefined): string =>
   [state?.reason, state?.message].filter(Boolean).join(": ");
 
 /** Whether the reason for which a container waits names no fault of its own. */
