@@ -147,7 +147,7 @@ async function knownAddresses(
   for (let start = 0; start < guests.length; start += requestsAtOnce) {
     const some = guests.slice(start, start + requestsAtOnce);
     // A guest may be deleted or migrated meanwhile.
-    const found = await Promise.allSettled(some.map((host) => account.guestAddresses(host)));
+    const found = await Promise.allSettled(some.map((guest) => account.guestAddresses(guest)));
     addresses.push(
       ...found.flatMap((result) => (result.status === "fulfilled" ? result.value : [])),
     );

@@ -1,4 +1,3 @@
-import { isObject } from "../../../config/base/json";
 import { createHash } from "node:crypto";
 import { totalEuros } from "../../../config/model/cost/bill";
 import { sum } from "../../../config/base/sum";
@@ -31,8 +30,8 @@ export function clusterMap(
   return {
     settings: { ...settings, cluster: { ...settings.cluster, talosVersion } },
     ...(cluster ? livePlacement(settings, cluster) : plannedPlacement(settings)),
-    bill: billOf(settings, cluster?.volumes.filter(isObject)),
-    eurosIfNew: eurosIfNew(settings, cluster?.volumes.filter(isObject)),
+    bill: billOf(settings, cluster?.volumes),
+    eurosIfNew: eurosIfNew(settings, cluster?.volumes),
     readAt: cluster && new Date(),
     notes: [
       ...notes,

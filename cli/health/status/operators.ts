@@ -1,7 +1,8 @@
 import { dnsNamespace } from "../../../components/dns/names";
 import { ApiError, isNotFound } from "../../../components/kubernetes/connection";
 import { isReady } from "../../../components/kubernetes/readiness";
-import { objectsAt, textAt } from "../../../config/base/json";
+import { objectsAt } from "../../../config/base/json";
+import type { ApiGroup } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { ExternalSecret } from "../../../config/base/kubernetes/kinds/externalSecrets";
 import type { Condition, KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import { createdAt, isDeleted, nameOf, namespaceOf } from "../../stack/cluster/objects";
@@ -23,9 +24,11 @@ interface Listed {
 
 /** One request for the API groups, and one for each kind that the cluster serves. A role gets 403 for the others too. */
 export async function readOperators(api: Pick<ClusterReader, "ask">): Promise<readonly Listed[]> {
-  const served = objectsAt(await api.ask({ method: "GET", path: "/apis" }), "groups")
-    .flatMap((group) => objectsAt(group, "versions"))
-    .map((version) => textAt(version, "groupVersion"));
+  const discovery = await api.ask({ method: "GET", path: "/apis" });
+  const groups: readonly ApiGroup[] = objectsAt(discovery, "groups");
+  const served = groups
+    .flatMap(({ versions }) => versions ?? [])
+    .map(({ groupVersion }) => groupVersion ?? "");
   const lists = served.flatMap((version) =>
     Object.entries(readers[version] ?? {}).map(async ([plural, reader]): Promise<Listed> => {
       const kind = { resource: `${plural}.${version.replace(/\/.*/, "")}`, reader };

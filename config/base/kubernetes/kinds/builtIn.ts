@@ -3,6 +3,7 @@ import type { Live } from "./live";
 
 /* The built-in kinds that we read from a cluster, and their parts. Types load nothing at run time. */
 
+export type ApiGroup = Live<{ versions: { groupVersion: string }[] }>;
 export type ManagedFieldsEntry = Live<types.output.meta.v1.ManagedFieldsEntry>;
 export type ObjectMeta = Live<types.output.meta.v1.ObjectMeta>;
 export type OwnerReference = Live<types.output.meta.v1.OwnerReference>;
