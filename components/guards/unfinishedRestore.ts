@@ -13,6 +13,18 @@ import { isRecovery } from "../../config/base/pulumi/recoveryRun";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { mayConnectTo } from "../../config/base/pulumi/simulatedRun";
 import { Connection } from "../kubernetes/connection";
+import { isLostRequest } from "../kubernetes/lostRequests";
+
+/** One lost request must not let a deployment pass. A longer wait would delay each one that repairs the access to the API. */
+async function readRecord(api: Connection): Promise<ConfigMap | null> {
+  const read = () => api.ask({ method: "GET", path: recordPath }) as Promise<ConfigMap | null>;
+  try {
+    return await read();
+  } catch (error) {
+    if (!isLostRequest(error)) throw error;
+    return read();
+  }
+}
 
 /** False also if the cluster does not answer. The provider cannot change it then, and reports the cause. */
 async function isBeingRestored(kubeconfig: string): Promise<boolean> {
@@ -20,7 +32,7 @@ async function isBeingRestored(kubeconfig: string): Promise<boolean> {
   try {
     api = Connection.fromKubeconfig(kubeconfig);
     if (!mayConnectTo(api.server)) return false;
-    const record = (await api.ask({ method: "GET", path: recordPath })) as ConfigMap | null;
+    const record = await readRecord(api);
     return !(endStep in (record?.data ?? {}));
   } catch {
     return false;

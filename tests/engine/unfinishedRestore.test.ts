@@ -16,6 +16,8 @@ it("refuses a plain 'pulumi up' until the restore of the cluster has ended", asy
     project.createStack("test");
     cluster.set(recordPath, { data: { recovery: "{}" } });
     expect((await up()).code).toBe(0);
+    // The refusal outlasts a lost request.
+    cluster.dropOnce(({ path }) => path === recordPath);
     const { code, stdout } = await up();
     expect(stdout).toContain(
       "test: its restore has not ended. Nothing was changed. Fix: hybrid restore",
