@@ -9,3 +9,13 @@ export class UnavailableError extends FixableError {
     super(problem, fix);
   }
 }
+
+/** A program that a command runs is not installed. */
+export class NotInstalledError extends UnavailableError {
+  public constructor(
+    public readonly program: string,
+    fix: string,
+  ) {
+    super(`${program} is not installed`, fix);
+  }
+}

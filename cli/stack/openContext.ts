@@ -7,7 +7,7 @@ import type { Machine, RunProgram } from "../base/machine";
 import { once } from "../base/once";
 import { eraseLine, Progress } from "../base/terminal/progress";
 import { Terminal } from "../base/terminal/terminal";
-import { UnavailableError } from "../base/unavailableError";
+import { NotInstalledError, UnavailableError } from "../base/unavailableError";
 import { Wait } from "../base/wait";
 import { BucketClient } from "./bucket/bucket";
 import { ApiServers, type Route } from "./cluster/apiServers";
@@ -53,7 +53,7 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
       return await machine.run(program, args, { ...options, env: { ...env, ...variables } });
     } catch (error) {
       if (!(error instanceof MissingProgramError)) throw error;
-      throw new UnavailableError(`${program} is not installed`, error.fix);
+      throw new NotInstalledError(program, error.fix);
     } finally {
       if (program === "pulumi" && !readsOnly.test(args.join(" "))) state.forget();
     }

@@ -6,6 +6,7 @@ import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
 import { UsageError } from "../../base/command/exitCodes";
 import { createFile, isTaken, rewriteFile } from "../../base/files/newFile";
+import { NotInstalledError } from "../../base/unavailableError";
 import { InvalidAnswer, parseAnswer } from "../../deploy/interview/answers";
 import { askBackend, Stacks } from "../../deploy/interview/backend";
 import { Interview, type Setting } from "../../deploy/interview/interview";
@@ -13,6 +14,7 @@ import { bootSteps } from "../../deploy/interview/machine";
 import { writeBackupSettings, writeProjectFiles } from "../../deploy/interview/project";
 import { showSetup } from "../../deploy/interview/proxmoxAccount";
 import { flagOf, type QuestionKey, questions, shapes } from "../../deploy/interview/questions";
+import type { Check } from "../../health/checks/check";
 import { runChecks } from "../../health/checks/runChecks";
 import { folderFindings } from "../../health/doctor/bucket";
 import { proxmoxHosts } from "../../health/doctor/proxmoxHosts";
@@ -141,18 +143,25 @@ async function askStackFile(
   const text = document.text(directory, { values, cipher });
   const settings = parseSettings(text, stack, dialog.warn, directory, features);
   const context = extended(opened, { settings, secrets: () => Promise.resolve(values) });
-  // The stack has no state yet.
-  const bucket = {
-    name: "bucket",
-    run: () => folderFindings(context, () => Promise.resolve(undefined)),
-  };
-  for (const { subject, seen, fix } of await runChecks(context, [proxmoxHosts, bucket])) {
-    // 'hybrid up' installs rclone, and checks the bucket again.
-    if (fix === undefined || seen === "rclone is not installed") continue;
-    dialog.warn(`${subject}: ${seen}. Fix: ${fix}`);
+  for (const { subject, seen, fix } of await runChecks(context, [proxmoxHosts, firstBucketCheck])) {
+    if (fix !== undefined) dialog.warn(`${subject}: ${seen}. Fix: ${fix}`);
   }
   return text;
 }
+
+/** The check of the bucket for a stack that has no state yet. */
+const firstBucketCheck: Check = {
+  name: "bucket",
+  run: async (context) => {
+    try {
+      return await folderFindings(context, () => Promise.resolve(undefined));
+    } catch (error) {
+      // 'hybrid up' installs rclone, and checks the bucket again.
+      if (error instanceof NotInstalledError && error.program === "rclone") return [];
+      throw error;
+    }
+  },
+};
 
 function requireValues(interview: Interview, document: StackDocument): void {
   const hasHome = document.hasSite("home");

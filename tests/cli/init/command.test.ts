@@ -38,7 +38,11 @@ const files = (): Readonly<Record<string, string>> =>
   );
 
 /** Runs the command in this process, without a terminal. @returns what it printed @throws Error with the message of a refusal */
-async function init(options: AnswerOptions, variables: NodeJS.ProcessEnv = {}): Promise<string> {
+async function init(
+  options: AnswerOptions,
+  variables: NodeJS.ProcessEnv = {},
+  { hasRclone = true } = {},
+): Promise<string> {
   const flags = Object.entries(options).map(
     ([key, value]) =>
       [key.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`), value] as const,
@@ -48,7 +52,7 @@ async function init(options: AnswerOptions, variables: NodeJS.ProcessEnv = {}): 
     {
       directory: world().directory,
       env: { ...world().env, PATH: `${path.join(root, ".tools", "bin")}:/usr/bin`, ...variables },
-      programs: { pulumi: "real", rclone: "real" },
+      programs: { pulumi: "real", ...(hasRclone && { rclone: "real" }) },
     },
   );
   if (code !== 0) throw new Error(stderr.trimEnd());
@@ -198,6 +202,18 @@ it("writes hybrid:backup and stores the key of its bucket, also if the bucket do
   );
   expect(stored).toEqual(Object.values(key));
   expect(JSON.stringify(files())).not.toContain("the-secret");
+});
+
+it("leaves the check of the bucket to 'hybrid up' while rclone is not installed", async () => {
+  const backup = { backupEndpoint: "http://127.0.0.1:9000", backupBucket: "all" };
+  const options = { shape: "one-vps", email: "me@mine.test", ...backup, defaults: true };
+  const variables = {
+    HCLOUD_TOKEN: tokens.hetzner,
+    PULUMI_CONFIG_PASSPHRASE: "my own",
+    BACKUP_ACCESS_KEY_ID: "the-id",
+    BACKUP_SECRET_KEY: "the-secret",
+  };
+  expect(await init(options, variables, { hasRclone: false })).not.toContain("is not installed");
 });
 
 it("names the option of each missing value without a terminal, and writes nothing", async () => {
