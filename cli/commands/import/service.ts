@@ -93,7 +93,7 @@ function portOf(entry: unknown, isOnHost: boolean): Port | undefined {
       withoutUnset(text).trim().toLowerCase(),
     ) ?? [];
   const [port, to] = [Number(first), Number(last ?? first)];
-  if (!(port >= 1 && port <= to && to <= 65_535)) return undefined;
+  if (!(port >= 1 && port <= to && to <= 65535)) return undefined;
   return {
     port,
     ...(to > port && { to }),

@@ -121,7 +121,7 @@ const udp = createSocket("udp4");
 const sendSome = (first) => {
   if (first > 65_535) return udp.close();
   const ports = Array.from({ length: 250 }, (_, index) => first + index);
-  const sockets = ports.filter((port) => port <= 65_535).map((port) => {
+  const sockets = ports.filter((port) => port <= 65535).map((port) => {
     udp.send("?", port, address);
     return connect(port, address).on("error", () => undefined);
   });

@@ -39,7 +39,7 @@ it.each<[string, object | undefined, object]>([
   ["removes the device", { ...deployed, devices: [phone] }, {}],
   ["takes its role", { ...deployed, devices: [{ ...laptop, person: "bob" }] }, {}],
   ["replaces its key", { ...deployed, devices: [{ ...laptop, publicKey: phone.publicKey }] }, {}],
-  ["changes the port", { ...deployed, port: 4_500 }, {}],
+  ["changes the port", { ...deployed, port: 4500 }, {}],
   ["rotates the server's key", { ...deployed }, { keyNumbers: { "remoteAccess/server": 2 } }],
   ["switches the feature off", undefined, {}],
   ["closes Proxmox", { ...deployed, proxmox: [] }, {}],

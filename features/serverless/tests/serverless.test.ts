@@ -175,20 +175,20 @@ describe("the network policies", () => {
     const hosts = ["a.tenant-alice", "a.tenant-alice.svc.cluster.local", "a.tenant-bob", "api.api"];
     expect(hosts.map((host) => passes(alice, host))).toEqual([true, true, false, false]);
     const network = new CiliumPolicies(policies);
-    expect(network.connects(knative("activator"), alice, 8_012)).toBe(true);
-    expect(network.connects(alice, knative("activator"), 8_012)).toBe(false);
-    expect(network.connects(alice, gateway, 8_080)).toBe(false);
+    expect(network.connects(knative("activator"), alice, 8012)).toBe(true);
+    expect(network.connects(alice, knative("activator"), 8012)).toBe(false);
+    expect(network.connects(alice, gateway, 8080)).toBe(false);
   });
 
   it("open Kourier's public port to the Gateway, and the pods to Knative", () => {
     const network = new CiliumPolicies(policies);
-    expect(network.callsRoute(pod("stranger"), gateway, 8_080)).toEqual(["200", "200"]);
-    expect(network.connects(knative("activator"), pod("api"), 8_012)).toBe(true);
-    expect(network.connects(knative("autoscaler"), pod("api"), 9_090)).toBe(true);
+    expect(network.callsRoute(pod("stranger"), gateway, 8080)).toEqual(["200", "200"]);
+    expect(network.connects(knative("activator"), pod("api"), 8012)).toBe(true);
+    expect(network.connects(knative("autoscaler"), pod("api"), 9090)).toBe(true);
     for (const client of [pod("stranger"), pod("web"), pod("without-policy")]) {
-      expect(network.connects(client, gateway, 8_080)).toBe(false);
-      expect(network.connects(client, knative("activator"), 8_012)).toBe(false);
-      expect(network.connects(client, pod("api"), 8_012)).toBe(false);
+      expect(network.connects(client, gateway, 8080)).toBe(false);
+      expect(network.connects(client, knative("activator"), 8012)).toBe(false);
+      expect(network.connects(client, pod("api"), 8012)).toBe(false);
     }
   });
 
@@ -206,13 +206,9 @@ describe("the network policies", () => {
   it("let only senders reach the broker, and events only their subscribers", () => {
     const network = new CiliumPolicies(policies);
     const clients = [pod("web"), pod("reader"), pod("without-policy")];
-    expect(clients.map((one) => network.connects(one, broker, 8_080))).toEqual([
-      true,
-      false,
-      false,
-    ]);
-    expect(network.connects(filter, pod("reader"), 8_080)).toBe(true);
-    expect(network.connects(filter, pod("web"), 8_080)).toBe(false);
+    expect(clients.map((one) => network.connects(one, broker, 8080))).toEqual([true, false, false]);
+    expect(network.connects(filter, pod("reader"), 8080)).toBe(true);
+    expect(network.connects(filter, pod("web"), 8080)).toBe(false);
     expect(passes(filter, "api-server.api.svc.cluster.local", "POST")).toBe(true);
     expect(passes(filter, "other-server.other.svc.cluster.local", "POST")).toBe(false);
   });
