@@ -36,7 +36,7 @@ export function checkWithEngine(stack: string, text: string): void {
       : "put the texts there in quotes, and write one key in each line";
     throw new StackFileError(
       `Pulumi.${stack}.yaml: ${place}Pulumi cannot read the file: ${reason}`,
-      { fix },
+      fix,
     );
   } finally {
     rmSync(directory, { recursive: true, force: true });

@@ -13,9 +13,13 @@ import { decodeText, encodingErrors } from "./yamlText";
 export class StackFileError extends FixableError {
   public readonly isInvalidInput = true;
 
-  /** @param problem without `fix`, the whole message, which may list several problems with their fixes */
-  public constructor(problem = "", options?: ErrorOptions & { readonly fix?: string | undefined }) {
-    super(problem, options?.fix, options);
+  /**
+   * @param problem without a fix, the whole message, which may list several problems with their fixes
+   * @param fixOrOptions the released constructor takes the options of an `Error`
+   */
+  public constructor(problem = "", fixOrOptions?: string | ErrorOptions) {
+    const hasFix = typeof fixOrOptions === "string";
+    super(problem, hasFix ? fixOrOptions : undefined, hasFix ? undefined : fixOrOptions);
   }
 }
 
@@ -26,7 +30,7 @@ function readWith(file: string, parse: (text: string) => ParsedStackFile): Parse
   const refusal = (problem: string, fix?: string): StackFileError =>
     new StackFileError(
       problem.replaceAll(/(?<![^\n])/g, () => `${path.basename(file)}: `),
-      { fix },
+      fix,
     );
   const tooLarge = sizeError(statSync(file).size);
   if (tooLarge !== undefined) throw refusal(tooLarge);
@@ -71,11 +75,12 @@ export function readParsedStack(root: string, stack: string, features?: Features
       ? `rename Pulumi.${stack}.yml to ${file}`
       : `use one of the existing stacks: ${names.join(", ") || "none"}`;
     if (stack === "lab") {
-      throw new StackFileError("stack: this command does not work on the lab", {
-        fix: "name the stack of which it is a copy, or run 'hybrid status --stack lab'",
-      });
+      throw new StackFileError(
+        "stack: this command does not work on the lab",
+        "name the stack of which it is a copy, or run 'hybrid status --stack lab'",
+      );
     }
-    throw new StackFileError(`stack: ${file} does not exist, got "${stack}"`, { fix });
+    throw new StackFileError(`stack: ${file} does not exist, got "${stack}"`, fix);
   }
   const location = path.join(root, file);
   return features ? readStackFileAt(location, features) : sharedStackFileAt(location);

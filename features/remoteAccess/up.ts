@@ -1,7 +1,6 @@
 import os from "node:os";
 import type { Plan, PlannedResource, ResourceState } from "../../cli/deploy/guard/plan";
 import type { UpNotes } from "../../cli/deploy/up/featureNotes";
-import type { KubernetesObject } from "../../config/base/kubernetes/kinds/live";
 import { isMachineResource, resourceType } from "../../config/base/pulumi/resourceTypes";
 import { type Admission, admissionKey } from "./tunnel";
 import { annotationOf } from "../../cli/stack/cluster/objects";
@@ -9,7 +8,7 @@ import { annotationOf } from "../../cli/stack/cluster/objects";
 type Admitted = Admission["devices"][number];
 
 function admissionOf(state: ResourceState | undefined): Admission | undefined {
-  const text = annotationOf(state?.inputs as KubernetesObject | undefined, admissionKey);
+  const text = annotationOf(state?.inputs, admissionKey);
   return text.startsWith("{") ? (JSON.parse(text) as Admission) : undefined;
 }
 

@@ -1,1 +1,17 @@
-export * from "../../config/problems/fix";
+export {
+  type Change,
+  type Fix,
+  type Remedy,
+  changeCommand,
+  changesFix,
+  editFix,
+  fixOf,
+  placeholder,
+  remedyText,
+  removalFix,
+  secretFix,
+  settingFix,
+  shellQuote,
+  textFix,
+  typeOption,
+} from "../../config/problems/fix";

@@ -224,9 +224,10 @@ export async function offlinePreview(
         .run(init);
       if (code !== 0) {
         terminal.streams.stderr.write(stderr);
-        throw new StackFileError("'pulumi stack init' failed", {
-          fix: `rm -r ${shellWord(work)}, then run the command again`,
-        });
+        throw new StackFileError(
+          "'pulumi stack init' failed",
+          `rm -r ${shellWord(work)}, then run the command again`,
+        );
       }
     },
   });
