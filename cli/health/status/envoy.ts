@@ -22,7 +22,10 @@ async function judgeEnvoy(api: ClusterReader, pod: Pod, stack: string): Promise<
   if (typeof metrics !== "string") return note(`its routes are not checked: ${metrics.message}`);
   const rejected = [...metrics.matchAll(/^envoy_http_rds_update_rejected(\S*) [1-9]/gm)];
   if (rejected.length === 0) return {};
-  if (!rejected.some(([, table]) => metrics.includes(`rds_config_reload${table} 0`)))
+  const hasUnloadedTable = rejected.some(([, table]) =>
+    metrics.includes(`envoy_http_rds_config_reload${table} 0`),
+  );
+  if (!hasUnloadedTable)
     return note("Envoy has rejected routes since its start, and may serve older ones");
   const cause = "Envoy rejects its route table, and answers 404 for all host names in it";
   const fix = "correct or delete the faulty route: docs/runbooks/alerts.md#gatewayconfigrejected";

@@ -13,7 +13,7 @@ import { jobCause } from "./applications";
 import { lostGpuProblem } from "./components/gpu";
 import { daySeconds, limited, recreate, type StatusContext, up } from "./context";
 import { askNode } from "./disks";
-import { settlingSeconds } from "./podCause";
+import { settlingSeconds } from "./starting";
 import { type ModelStatus, type Problem, type Report, worstOf } from "./report";
 import { workloadsIn } from "./workloads";
 

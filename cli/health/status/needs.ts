@@ -23,7 +23,7 @@ import {
   requestedSize,
 } from "../../stack/cluster/objects";
 import { deployOr, lastWarning, recreate, type StatusContext } from "./context";
-import { settlingSeconds, startingCause } from "./podCause";
+import { settlingSeconds, startingCause } from "./starting";
 import type { Problem, State } from "./report";
 import type { ListName } from "./snapshot";
 import { healthOf, workloadsIn } from "./workloads";

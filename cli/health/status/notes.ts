@@ -19,7 +19,7 @@ import {
 } from "../../stack/cluster/objects";
 import { daySeconds, type StatusContext } from "./context";
 import { shareOf, withPartitions } from "./disks";
-import { lastFault, manyRestarts, restartsOf } from "./podCause";
+import { lastFault, manyRestarts, restartsOf } from "./containerCause";
 import type { Note } from "./report";
 import { roomInVolume, roomOnMachine, roomOnNode } from "./room";
 

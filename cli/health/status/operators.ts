@@ -10,7 +10,7 @@ import type { ClusterReader } from "../pods/podReport";
 import { galeraLacksPod } from "./components/galera";
 import { lastWarningText, type StatusContext, up } from "./context";
 import { type Reader, readers } from "./operatorKinds";
-import { settlingSeconds } from "./podCause";
+import { settlingSeconds } from "./starting";
 import type { ObjectStatus, Problem, Report } from "./report";
 import { sealedSecretAdvice, sealedSecretsResource, tenantSealingNotes } from "./sealedSecrets";
 

@@ -5,6 +5,7 @@ import { proxyName, resolverName } from "../../../components/home/names";
 import { inferenceName, inferenceNamespace } from "../../../components/inference/names";
 import { backupNamespace, backupSites, serverName } from "../../../config/model/backups/server";
 import type { PlannedObject } from "../../../config/model/features/plan";
+import type { Deployment, StatefulSet } from "../../../config/base/kubernetes/kinds/builtIn";
 import { objectsOf } from "../../../config/model/features/planObjects";
 import { homeAccessPods, homeNamespace } from "../../../config/model/network/homeAccess";
 import {
@@ -14,7 +15,6 @@ import {
 import { workloadsOf } from "../../../config/model/cluster/memory";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import type { Settings } from "../../../config/sections/settings";
-import { valueAt } from "../../../config/base/values";
 
 /** A workload that the stack file implies. */
 export interface Expected {
@@ -97,6 +97,16 @@ const asWorkload = (object: PlannedObject): PlannedObject =>
       }
     : object;
 
+function expectedOf({ kind, metadata, spec }: PlannedObject): Expected {
+  const stated = spec as Deployment["spec"] | StatefulSet["spec"];
+  return {
+    kind,
+    namespace: metadata.namespace ?? "",
+    name: metadata.name,
+    replicas: stated?.replicas ?? 1,
+  };
+}
+
 function sectionPart(settings: Settings, name: string): Part {
   const parts = installedParts(settings).filter(
     ({ section, namespaces }) => (section ?? namespaces[0]) === name,
@@ -106,12 +116,7 @@ function sectionPart(settings: Settings, name: string): Part {
   const objects = objectsOf(plan)
     .map(asWorkload)
     .filter(({ kind }) => kinds.includes(kind))
-    .map(({ kind, metadata, spec }): Expected => ({
-      kind,
-      namespace: metadata.namespace ?? "",
-      name: metadata.name,
-      replicas: Number(valueAt(spec, "replicas") ?? 1),
-    }));
+    .map(expectedOf);
   const { hostname } = settings.inference;
   const routes =
     name === "inference" && hostname ? [{ hostname, namespace: inferenceNamespace }] : plan.routes;

@@ -24,14 +24,9 @@ import {
 import { selects } from "../pods/podFit";
 import { daySeconds, lastWarning, limited, type StatusContext } from "./context";
 import { type Cause, describePod, firstCause, isOnLostNode } from "./placementCause";
-import {
-  manyRestarts,
-  podCause,
-  recentRestart,
-  restartsOf,
-  settlingSeconds,
-  startingCause,
-} from "./podCause";
+import { manyRestarts, recentRestart, restartsOf } from "./containerCause";
+import { podCause } from "./podCause";
+import { settlingSeconds, startingCause } from "./starting";
 import { type Problem, type ServiceStatus, type State, worstOf } from "./report";
 import type { Snapshot } from "./snapshot";
 

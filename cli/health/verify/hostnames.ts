@@ -1,6 +1,5 @@
 import type { Gateway, HttpRoute } from "../../../config/base/kubernetes/kinds/gatewayApi";
 import { isStopped } from "../../../config/model/apps/stopped";
-import { type Json, valueAt } from "../../../config/base/json";
 import { covers, gatewayName, terminatesTls } from "../../../config/model/network/gatewayListeners";
 import { homeHostnames } from "../../../config/model/network/homeAccess";
 import { gatewayNames } from "../../../config/model/cluster/hostnames";
@@ -19,9 +18,6 @@ export interface Hostname {
   /** Whether the home proxy serves it. */
   readonly isHomeOnly: boolean;
 }
-
-export const textsAt = (object: Json, ...path: readonly string[]): readonly string[] =>
-  [valueAt(object, ...path)].flat().filter((item) => typeof item === "string");
 
 /** The host names of the stack file, and those that the shared Gateway and its routes have besides. */
 export function hostnamesOf(

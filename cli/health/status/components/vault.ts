@@ -3,7 +3,7 @@ import { vaultNamespace } from "../../../../components/vault/names";
 import { hasCondition, labelOf, nameOf } from "../../../stack/cluster/objects";
 import { lastWarningText, type StatusContext } from "../context";
 import type { Cause } from "../placementCause";
-import { settlingSeconds, startingCause } from "../podCause";
+import { settlingSeconds, startingCause } from "../starting";
 import type { Problem } from "../report";
 import type { Workload } from "../workloads";
 import {
