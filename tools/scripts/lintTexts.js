@@ -13,7 +13,7 @@ const texts = globSync(
   { exclude },
 );
 const aboutMake =
-  /^(CONTRIBUTING|docs\/(development\/benchmarks|reference\/commands)|cli\/schema\/commandReference)|\bbench\//;
+  /^(CONTRIBUTING|docs\/(development\/benchmarks|operate\/older-releases|reference\/commands)|cli\/schema\/commandReference)|\bbench\//;
 
 const rules = [
   {
