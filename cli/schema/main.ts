@@ -5,14 +5,14 @@ import { features } from "../../features";
 import { commandPage, commandReference } from "./commandReference";
 import { talosPage, withOwnedFieldTable } from "./ownedFieldTable";
 import { readyMadePage, withReadyMadeTable } from "./readyMadeTable";
-import { rulePage, withRuleTable } from "./ruleTable";
+import { rulePage, withRuleTables } from "./ruleTable";
 import { generatedFiles } from "./schemaFiles";
 
 /* `make schema` writes the files that are generated from the schema, the rules and the commands. */
 
 const files = {
   ...generatedFiles(),
-  [rulePage]: withRuleTable(features),
+  [rulePage]: withRuleTables(features),
   [readyMadePage]: withReadyMadeTable(),
   [talosPage]: withOwnedFieldTable(),
   [commandPage]: commandReference(),

@@ -3,8 +3,6 @@ import path from "node:path";
 import { FixableError } from "../../config/base/fixableError";
 import { packageDirectory } from "../../config/base/root";
 
-const marker = "<!-- `make schema` writes this table. -->";
-
 export type Row = readonly string[];
 
 /** A Markdown table, aligned as Prettier aligns it. */
@@ -29,17 +27,37 @@ export const compactTable = (header: Row, rows: readonly Row[]): string =>
 export const withLinks = (text: string): string =>
   text.replaceAll(/docs\/((?:\w+\/)+([\w-]+\.md)(?:#[\w-]+)?)/g, "[$2](../$1)");
 
-/** The text of a page, with this table below its marker. */
-export function withTable(
+export interface GeneratedTable {
+  readonly header: Row;
+  readonly rows: readonly Row[];
+  /** Its marker names it, so that a page can have several tables. */
+  readonly subject?: string;
+}
+
+const markerOf = ({ subject }: GeneratedTable): string =>
+  `<!-- \`make schema\` writes this table${subject === undefined ? "" : `: ${subject}`}. -->`;
+
+const leadingTable = /^\n+(?:\|.*\n)*/;
+
+/** The text of a page, with each table below its marker. */
+export function withTables(
   file: string,
-  header: Row,
-  rows: readonly Row[],
+  tables: readonly GeneratedTable[],
   directory = packageDirectory,
 ): string {
-  const page = readFileSync(path.join(directory, file), "utf8").replaceAll("\r\n", "\n");
-  const [before, after] = page.split(marker);
-  if (before === undefined || after === undefined) {
-    throw new FixableError(`${file}: has no place for its table`, `add the line ${marker}`);
+  let page = readFileSync(path.join(directory, file), "utf8").replaceAll("\r\n", "\n");
+  for (const generated of tables) {
+    const marker = markerOf(generated);
+    const [before, after] = page.split(marker);
+    if (before === undefined || after === undefined) {
+      throw new FixableError(`${file}: has no place for its table`, `add the line ${marker}`);
+    }
+    const rest = after.replace(leadingTable, (old) => (old.includes("|") ? "" : "\n"));
+    page = `${before}${marker}\n\n${table(generated.header, generated.rows)}${rest}`;
   }
-  return `${before}${marker}\n\n${table(header, rows)}${after.replace(/^\n+(?:\|.*\n)*/, (old) => (old.includes("|") ? "" : "\n"))}`;
+  return page;
 }
+
+/** The text of a page with one table. */
+export const withTable = (file: string, header: Row, rows: readonly Row[]): string =>
+  withTables(file, [{ header, rows }]);

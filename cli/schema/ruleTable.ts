@@ -1,9 +1,12 @@
+import { globSync } from "node:fs";
+import path from "node:path";
 import type { Policies } from "@pulumi/policy";
 import type { Features } from "../../config/model/features/feature";
 import { featureFile } from "../../config/model/features/featureFile";
 import { packageDirectory } from "../../config/base/root";
+import { FixableError } from "../../config/base/fixableError";
 import { rules } from "../../policies/rules";
-import { type Row, withTable } from "./markdownTable";
+import { type Row, withTables } from "./markdownTable";
 
 export const rulePage = "policies/README.md";
 
@@ -14,18 +17,40 @@ const rowsOf = (policies: Policies, suffix = ""): readonly Row[] =>
     description.replaceAll("|", "\\|") + suffix,
   ]);
 
+/** The subject of a rule of the core: the folder of its file in `policies/rules`. */
+function subjectOf(ruleName: string): string {
+  const moduleName = ruleName.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+  const cwd = path.join(packageDirectory, "policies", "rules");
+  const [file] = globSync(`*/${moduleName}.ts`, { cwd });
+  if (file === undefined) {
+    throw new FixableError(
+      `${ruleName}: has no file of its name`,
+      `move the rule to policies/rules/<subject>/${moduleName}.ts`,
+    );
+  }
+  return path.dirname(file);
+}
+
+/** The table that also lists the rules of features. */
+const lastSubject = "pack";
+
 /**
- * The pack's README with the current table of rules: those of the core, then those of each feature.
+ * The pack's README with the current rules, in one table for each subject.
  *
- * @param directory the folder that contains `policies` and `features`
+ * @param directory the folder that contains the page and `features`
  */
-export function withRuleTable(features: Features, directory = packageDirectory): string {
+export function withRuleTables(features: Features, directory = packageDirectory): string {
   const ofFeatures = Object.keys(features).flatMap((key) =>
     rowsOf(
       (featureFile(key, "rules", directory) ?? []) as Policies,
       ` Only with \`hybrid:${key}\`.`,
     ),
   );
-  const rows = [...rowsOf(rules), ...ofFeatures];
-  return withTable(rulePage, ["Rule", "Level", "Checks"], rows, directory);
+  const subjects = new Map(rules.map((rule) => [rule, subjectOf(rule.name)]));
+  const tables = [...new Set(subjects.values())].map((subject) => {
+    const ofCore = rowsOf(rules.filter((rule) => subjects.get(rule) === subject));
+    const rows = subject === lastSubject ? [...ofCore, ...ofFeatures] : ofCore;
+    return { subject, header: ["Rule", "Level", "Checks"], rows };
+  });
+  return withTables(rulePage, tables, directory);
 }

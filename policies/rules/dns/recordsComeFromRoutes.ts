@@ -10,7 +10,7 @@ export const recordsComeFromRoutes = chartRule(
   {
     name: "records-come-from-routes",
     description:
-      "ExternalDNS creates records for routes and Ingresses only, and changes no others.",
+      "ExternalDNS creates records only for routes and Ingresses, and changes only the records that it has created.",
     severity: "high",
     remediationSteps:
       "set `sources: [gateway-httproute]`, `policy`, `registry: txt`, `txtOwnerId` and `domainFilters`.",

@@ -14,7 +14,7 @@ const hostOf = (name: string): string => name.toLowerCase().replace(/\.$/, "");
 export const routesHaveNoOtherRecords = programRule(
   {
     name: "routes-have-no-other-records",
-    description: "No record of a zone takes the host name of a route.",
+    description: "No static address record or CNAME of a zone has the host name of a route.",
     severity: "high",
     remediationSteps: "remove the record; ExternalDNS creates it from the route.",
     thresholds: {},

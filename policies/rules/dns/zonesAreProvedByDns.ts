@@ -17,7 +17,7 @@ function provesOverHttpOnly({ kind, group, object }: KubernetesObject): boolean 
 export const zonesAreProvedByDns = programRule(
   {
     name: "zones-are-proved-by-dns",
-    description: "ACME issuers use DNS-01 where the cluster serves zones.",
+    description: "If the cluster serves DNS zones, its ACME issuers use DNS-01.",
     severity: "high",
     enforcementLevel: "advisory",
     remediationSteps: "add a `dns01` solver to the issuer.",

@@ -13,7 +13,7 @@ const isInLine = (version: string, oldest: string): boolean =>
 export const ciliumVersionIsSupported = resourceRule(
   {
     name: "cilium-version-is-supported",
-    description: "The minor version of Cilium fits the definitions of the Gateway API.",
+    description: "The minor version of Cilium matches the installed CRDs of the Gateway API.",
     severity: "high",
     remediationSteps: "use a patch release of the same minor version.",
     thresholds: {

@@ -98,7 +98,7 @@ export const homeApplicationsStayInTheLan = programRule(
   {
     name: "home-applications-stay-in-the-lan",
     description:
-      "No route, Service or Cilium policy opens an application with `access: home` or the home proxy beyond the LAN.",
+      "No route, Service or Cilium policy exposes the home proxy, or an application with `access: home`, outside the LAN.",
     severity: "critical",
     remediationSteps: "remove this access, or remove `access: home` from the application.",
     thresholds: {},

@@ -15,7 +15,7 @@ function releases({ inputs }: Program) {
 export const mtuFitsTheMesh = programRule(
   {
     name: "mtu-fits-the-mesh",
-    description: "The MTU of KubeSpan fits every uplink, and that of Cilium fits KubeSpan.",
+    description: "The MTU of KubeSpan fits every uplink, and the MTU of Cilium fits into KubeSpan.",
     severity: "critical",
     remediationSteps:
       "remove the value. The program calculates both from the smallest `underlayMtuBytes`.",

@@ -91,7 +91,8 @@ function checkResolvers(program: Program, report: Report): void {
 export const nodesReachHostPorts = programRule(
   {
     name: "nodes-reach-host-ports",
-    description: "Beside a VPS, no node depends on a `hostPort` or a name server of another node.",
+    description:
+      "In a cluster with a VPS, no node depends on a `hostPort` or a name server of another node.",
     severity: "medium",
     enforcementLevel: "advisory",
     remediationSteps:

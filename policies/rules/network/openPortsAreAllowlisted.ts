@@ -193,7 +193,7 @@ export const openPortsAreAllowlisted = resourceRule(
   {
     name: "open-ports-are-allowlisted",
     description:
-      "Firewalls open KubeSpan and published ports to everyone, and other ports to administrators only.",
+      "Firewalls open only KubeSpan's port and the published ports to everyone. Other ports are open only to administrators.",
     severity: "critical",
     remediationSteps:
       "remove the firewall rule, or limit `sourceIps` to the address of one client.",

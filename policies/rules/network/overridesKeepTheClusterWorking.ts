@@ -102,7 +102,7 @@ export const overridesKeepTheClusterWorking = contentRule(
   {
     name: "overrides-keep-the-cluster-working",
     description:
-      "No value of a chart and no patch of Talos takes the network, name resolution, storage or Gateway away.",
+      "No override in `helmValues` or `talosPatches` breaks the network, name resolution, storage or the Gateway.",
     severity: "critical",
     remediationSteps: "remove the value from hybrid:helmValues or hybrid:talosPatches.",
     thresholds: {},

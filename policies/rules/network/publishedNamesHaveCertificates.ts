@@ -163,7 +163,8 @@ function checkRoute(route: KubernetesObject, gateways: readonly Gateway[], repor
 export const publishedNamesHaveCertificates = programRule(
   {
     name: "published-names-have-certificates",
-    description: "Routes and Ingresses are served with TLS only, with certificates of an issuer.",
+    description:
+      "Routes and Ingresses are served only with TLS, and an issuer provides their certificates.",
     severity: "high",
     remediationSteps:
       "give the listener or Ingress a certificate and the annotation `cert-manager.io/cluster-issuer`. Without an ingress controller, replace the Ingress with `publicRoute`.",

@@ -4,7 +4,7 @@ import { routeFaults } from "../../read/routeFaults";
 export const routesCanBeLoaded = resourceRule(
   {
     name: "routes-can-be-loaded",
-    description: "No route has a value for which Envoy rejects the routes of all host names.",
+    description: "No route has a value that makes Envoy reject the routes of all host names.",
     severity: "critical",
     remediationSteps: "change or remove it, or the Gateway rejects the routes of all host names.",
     thresholds: {},

@@ -4,7 +4,8 @@ import { routeFaults } from "../../read/routeFaults";
 export const routesStayLoadable = resourceRule(
   {
     name: "routes-stay-loadable",
-    description: "No route has a value that Envoy may reject, for example once a Service is gone.",
+    description:
+      "No route has a value that Envoy may reject later, for example after a Service is deleted.",
     severity: "medium",
     enforcementLevel: "advisory",
     remediationSteps:

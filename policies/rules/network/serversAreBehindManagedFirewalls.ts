@@ -38,7 +38,8 @@ function checkAttachment(attachment: PolicyResource, report: Report): void {
 export const serversAreBehindManagedFirewalls = stackRule(
   {
     name: "servers-are-behind-managed-firewalls",
-    description: "Servers of nodes have firewalls of this program only.",
+    description:
+      "The server of every node has a firewall, and this program manages all its firewalls.",
     severity: "critical",
     remediationSteps:
       "create an `hcloud.Firewall` in the program and use its id in `firewallIds` of the server.",

@@ -9,7 +9,8 @@ const etcdArgs = ["cluster", "etcd", "extraArgs"] as const;
 export const etcdToleratesTheDistance = programRule(
   {
     name: "etcd-tolerates-the-distance",
-    description: "The etcd timing fits round trips over the internet.",
+    description:
+      "The heartbeat and the election timeout of etcd allow for round trips over the internet.",
     severity: "high",
     remediationSteps:
       "set `heartbeatMilliseconds` and `electionMilliseconds` in `etcd` of `hybrid:cluster`.",

@@ -16,7 +16,7 @@ export const homeMachinesStayOnTheirHost = programRule(
   {
     name: "home-machines-stay-on-their-host",
     description:
-      "Proxmox moves the VM of a node only with `sites.home.proxmox.ha` and without a GPU, and deletes no volumes of the cluster.",
+      "Proxmox may move a node's VM only if `sites.home.proxmox.ha` is set and the VM has no GPU. Deleting a VM keeps the cluster's volumes.",
     severity: "high",
     remediationSteps:
       "remove your high availability resource, and set `sites.home.proxmox.ha` instead; set `deleteUnreferencedDisksOnDestroy: false` and `onBoot: true` on the VM.",

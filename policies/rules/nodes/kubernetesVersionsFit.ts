@@ -24,7 +24,7 @@ export const kubernetesVersionsFit = programRule(
   {
     name: "kubernetes-versions-fit",
     description:
-      "Talos supports the Kubernetes version, and all parts have a supported version skew.",
+      "Talos supports the Kubernetes version, and the components of Kubernetes stay within the supported version skew.",
     severity: "high",
     remediationSteps:
       "set `kubernetesVersion` in `hybrid:cluster`, and remove images of Kubernetes from the patches.",

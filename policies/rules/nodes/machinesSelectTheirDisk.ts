@@ -7,7 +7,8 @@ import { machineOf } from "../../read/machines";
 export const machinesSelectTheirDisk = resourceRule(
   {
     name: "machines-select-their-disk",
-    description: "An existing machine selects its system disk by one identity.",
+    description:
+      "An existing machine selects its system disk by WWID or serial number, without a wildcard.",
     severity: "critical",
     remediationSteps:
       "set `machine.disk` of the node with `hybrid node add`, and remove each patch of `machine.install.diskSelector`.",

@@ -14,7 +14,8 @@ const platforms: Readonly<Record<string, string>> = { vps: "hcloud", home: "nocl
 export const schematicsFitTheirNodes = programRule(
   {
     name: "schematics-fit-their-nodes",
-    description: "The installer image of every node has the platform of its site.",
+    description:
+      "Every node has the installer image for its platform: Hetzner, a VM or an existing machine.",
     severity: "critical",
     remediationSteps:
       "use `hcloud-installer` for VPS, `nocloud-installer` for VMs and `metal-installer` for existing machines, with one schematic for each kind of node.",

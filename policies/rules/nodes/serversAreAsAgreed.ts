@@ -15,7 +15,7 @@ export const serversAreAsAgreed = programRule(
   {
     name: "servers-are-as-agreed",
     description:
-      "Control planes are protected at Hetzner, and servers keep the limits of `hybrid:policy`.",
+      "Control planes have Hetzner's delete and rebuild protection. All servers stay within the limits of `hybrid:policy`.",
     severity: "high",
     remediationSteps: "restore the value, or change the limit.",
     thresholds: {

@@ -21,7 +21,7 @@ export const serversKeepTheirMachine = resourceRule(
   {
     name: "servers-keep-their-machine",
     description:
-      "No change of image, user data or keys replaces a node's server, and control planes are protected.",
+      "A changed image, user data or SSH key does not replace a node's server. Control planes have Pulumi's `protect`.",
     severity: "critical",
     remediationSteps:
       'set `ignoreChanges: ["image", "userData", "sshKeys"]` on the server, and `protect: true` on the server or VM of a control plane.',

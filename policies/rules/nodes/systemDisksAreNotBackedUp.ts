@@ -8,7 +8,8 @@ import { elementReaders, formatJson, valueAt } from "../../../config/base/values
 export const systemDisksAreNotBackedUp = resourceRule(
   {
     name: "system-disks-are-not-backed-up",
-    description: "Proxmox does not back up the disks of nodes; etcd has snapshots of its own.",
+    description:
+      "Proxmox does not back up the disks of nodes, because such a backup delays the writes of etcd.",
     severity: "high",
     remediationSteps: "set `backup: false` on every disk of the VM.",
     thresholds: {},

@@ -6,7 +6,7 @@ import { violationText } from "../../engine/violation";
 export const toleratedViolationsAreListed: ResourceValidationPolicy & StackValidationPolicy = {
   name: "tolerated-violations-are-listed",
   description:
-    "Lists the violations that earlier releases did not see, and that are already deployed.",
+    "Lists the violations that do not stop this run, for example because they are already deployed.",
   enforcementLevel: "advisory",
   severity: "high",
   remediationSteps: "follow the fix of each violation, or exempt it from the rule that it names.",

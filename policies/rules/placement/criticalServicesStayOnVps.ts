@@ -17,7 +17,7 @@ export const criticalServicesStayOnVps = contentRule(
   {
     name: "critical-services-stay-on-vps",
     description:
-      "Operators run at the core site only, and authoritative name servers at the entry.",
+      "Operators run only at the core site. Authoritative name servers run only at the site of the ingress nodes.",
     severity: "critical",
     remediationSteps: "set the node selector `hybrid.cluster/site` to that site.",
     thresholds: {

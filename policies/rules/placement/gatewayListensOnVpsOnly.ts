@@ -35,7 +35,7 @@ export const gatewayListensOnVpsOnly = resourceRule(
   {
     name: "gateway-listens-on-vps-only",
     description:
-      "The Gateway listens at the entry only: on the VPS, else on home nodes or `gateway.address`.",
+      "The Gateway listens only on the ingress nodes, or on `gateway.address` if that is set.",
     severity: "high",
     remediationSteps:
       "set `gatewayAPI.hostNetwork.enabled: true` and `gatewayAPI.hostNetwork.nodes.matchLabels: {hybrid.cluster/site: <site>}` in Cilium's values.",

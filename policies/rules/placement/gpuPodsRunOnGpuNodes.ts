@@ -42,7 +42,7 @@ export const gpuPodsRunOnGpuNodes = contentRule(
   {
     name: "gpu-pods-run-on-gpu-nodes",
     description:
-      "Pods that use a GPU request it or are applications with `gpu`, and run on GPU nodes only.",
+      "A pod that uses a GPU runs only on GPU nodes. It requests the GPU, unless it belongs to an application with `gpu`.",
     severity: "high",
     remediationSteps:
       'set `nodeSelector: {nvidia.com/gpu: "true"}` and `resources.limits.nvidia.com/gpu`.',

@@ -9,7 +9,7 @@ export const losingHomeLeavesQuorum = stackRule(
   {
     name: "losing-home-leaves-quorum",
     description:
-      "The control planes of the core site keep the quorum of etcd without the other site.",
+      "If the other site fails, the control planes of the core site keep the quorum of etcd.",
     severity: "critical",
     remediationSteps:
       "move control planes to the core site in `hybrid:nodes` until they are more than half of all.",

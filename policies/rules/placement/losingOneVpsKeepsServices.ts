@@ -56,7 +56,7 @@ export const losingOneVpsKeepsServices = programRule(
   {
     name: "losing-one-vps-keeps-services",
     description:
-      "The Gateway and DNS keep working without any one node of an entry that has several.",
+      "If a cluster has several ingress nodes, the Gateway and DNS survive the loss of any one of them.",
     severity: "critical",
     remediationSteps: "run a name server and the Gateway on each node of the entry.",
     thresholds: {

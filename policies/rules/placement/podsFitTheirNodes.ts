@@ -155,7 +155,7 @@ export const podsFitTheirNodes = contentRule(
   {
     name: "pods-fit-their-nodes",
     description:
-      "Requests, host ports and anti-affinity leave a node for every pod. Lists the fields that no rule checks.",
+      "Every pod finds a node despite its requests, host ports and anti-affinity. Also lists the fields that no rule checks.",
     severity: "medium",
     enforcementLevel: "advisory",
     remediationSteps: "lower the requests or the replicas, or allow more or larger nodes.",

@@ -9,7 +9,8 @@ import { contentRule } from "../../engine/contentRule";
 export const quorumMembersAreOdd = contentRule(
   {
     name: "quorum-members-are-odd",
-    description: "Replicated databases have an odd number of members, each with a node of its own.",
+    description:
+      "A replicated database has an odd number of members, and each member has its own node.",
     severity: "critical",
     remediationSteps:
       "set three replicas: `replicas` of a MariaDB, `server.ha.replicas` of OpenBao and Vault, with `server.ha.enabled: true`.",

@@ -14,7 +14,7 @@ function requiresNodes(podSpec: unknown): boolean {
 export const sitesAreRequiredNotPreferred = objectRule(
   {
     name: "sites-are-required-not-preferred",
-    description: "Pods that prefer a site also require one.",
+    description: "A pod that prefers a site also has a required affinity for a site.",
     severity: "high",
     enforcementLevel: "advisory",
     remediationSteps:

@@ -10,7 +10,7 @@ const bundle =
 export const chartsAreKnown = contentRule(
   {
     name: "charts-are-known",
-    description: "Lists releases whose pods and volumes the rules cannot check.",
+    description: "Lists the Helm releases whose pods and volumes the rules cannot check.",
     severity: "medium",
     enforcementLevel: "advisory",
     remediationSteps: "remove that cause, or check its placement and volumes yourself.",

@@ -8,7 +8,7 @@ import { formatJson, textOrEmpty } from "../../../config/base/values";
 export const chartsArePinned = resourceRule(
   {
     name: "charts-are-pinned",
-    description: "Every release has one exact version of its chart.",
+    description: "Every Helm release names one exact version of its chart.",
     severity: "high",
     enforcementLevel: "advisory",
     remediationSteps: "set the full version, such as `1.20.2`.",

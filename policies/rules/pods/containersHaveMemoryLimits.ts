@@ -6,7 +6,7 @@ import { eachContainer, eachWorkload } from "../../read/workloads";
 export const containersHaveMemoryLimits = resourceRule(
   {
     name: "containers-have-memory-limits",
-    description: "Every pod or each of its containers has a memory limit.",
+    description: "Every pod has a memory limit, either for the whole pod or for each container.",
     severity: "high",
     enforcementLevel: "advisory",
     remediationSteps: "set `resources.limits.memory` of the container, or of the pod.",

@@ -104,7 +104,7 @@ export const hostAccessIsAllowlisted = resourceRule(
   {
     name: "host-access-is-allowlisted",
     description:
-      "Only the network and the drivers of the program, and applications with `devices`, have access to their node.",
+      "Only the cluster's own network and driver pods, and applications with `devices`, have access to their node.",
     severity: "critical",
     remediationSteps: "remove the access.",
     thresholds,

@@ -11,7 +11,7 @@ export const privilegedNamespacesAreAllowlisted = resourceRule(
   {
     name: "privileged-namespaces-are-allowlisted",
     description:
-      "Only the namespaces of drivers, name servers and applications that ask for it allow privileged pods.",
+      "Privileged pods are allowed only in the namespaces of drivers, of name servers, and of applications that request privileges.",
     severity: "high",
     remediationSteps: "remove the label.",
     thresholds: {

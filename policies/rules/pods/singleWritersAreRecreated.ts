@@ -14,7 +14,7 @@ export const singleWritersAreRecreated = programRule(
   {
     name: "single-writers-are-recreated",
     description:
-      "A Deployment with a volume for one writer has one replica and the strategy Recreate.",
+      "A Deployment that mounts a single-writer volume has one replica and the strategy Recreate.",
     severity: "high",
     remediationSteps: "set `strategy.type: Recreate` and one replica, or use a StatefulSet.",
     thresholds: {},

@@ -20,7 +20,8 @@ function isIdentity(resource: PolicyResource): boolean {
 export const identitiesOutliveTheCluster = stackRule(
   {
     name: "identities-outlive-the-cluster",
-    description: "Machine secrets and keys are protected, and outside of the cluster resource.",
+    description:
+      "Machine secrets and keys are protected, and are not children of the cluster's component.",
     severity: "critical",
     remediationSteps: "create the resource in PersistentAuth with `protect: true`.",
     thresholds: {},

@@ -14,7 +14,8 @@ const plainKey =
 export const secretsComeFromComponents = resourceRule(
   {
     name: "secrets-come-from-components",
-    description: "No Secret has a value that the sources contain in clear.",
+    description:
+      "No Secret has a value that appears unencrypted in the source code or in a stack file.",
     severity: "high",
     remediationSteps:
       "replace the credential, store the new one with `pulumi config set --secret <key>`, and read it with `config.requireSecret`.",

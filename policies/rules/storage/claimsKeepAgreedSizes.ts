@@ -56,7 +56,8 @@ function checkSize(
 export const claimsKeepAgreedSizes = objectRule(
   {
     name: "claims-keep-agreed-sizes",
-    description: "Volumes of Vault are small, and those of services with much data are large.",
+    description:
+      "The volumes of Vault stay below a maximum size. The volumes of Gitea, Loki and a Nix cache have a minimum size.",
     severity: "medium",
     enforcementLevel: "advisory",
     remediationSteps: "set the expected size.",

@@ -95,7 +95,8 @@ function checkPlace(
 export const claimsPerSiteAreBounded = contentRule(
   {
     name: "claims-per-site-are-bounded",
-    description: "All claims together fit the volumes and the disks of their place.",
+    description:
+      "The number and the total size of the volumes stay within the limits for Hetzner, for home, and for a node's local disk.",
     severity: "high",
     remediationSteps: "request smaller or fewer volumes.",
     thresholds: {

@@ -18,7 +18,7 @@ import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 
 const texts = {
   name: "hetzner-volumes-are-capped",
-  description: "The program has at most three Hetzner volumes.",
+  description: "The number of Hetzner volumes stays within its limit, which is three by default.",
   severity: "high",
   remediationSteps: "remove a volume that you do not need.",
   thresholds: {

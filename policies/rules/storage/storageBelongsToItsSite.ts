@@ -180,7 +180,8 @@ function checkHomeDrivers(program: Program, report: Report): void {
 export const storageBelongsToItsSite = contentRule(
   {
     name: "storage-belongs-to-its-site",
-    description: "Pods run at the site of their volumes, and storage drivers at that of their API.",
+    description:
+      "A pod runs at the site of its volumes. A storage driver runs at the site of the API that it calls.",
     severity: "high",
     remediationSteps: "use the storage class of the site on which the pod runs.",
     thresholds: {},

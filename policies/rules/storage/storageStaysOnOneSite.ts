@@ -36,7 +36,7 @@ export const storageStaysOnOneSite = objectRule(
   {
     name: "storage-stays-on-one-site",
     description:
-      "No storage class replicates volumes over both sites, or creates them before their pod has a node.",
+      "No storage class replicates a volume across both sites, or creates a volume before its pod has a node.",
     severity: "high",
     remediationSteps:
       "use a provisioner of the cluster's classes and `volumeBindingMode: WaitForFirstConsumer`.",

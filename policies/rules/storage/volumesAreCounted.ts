@@ -53,7 +53,7 @@ export const volumesAreCounted = contentRule(
   {
     name: "volumes-are-counted",
     description:
-      "Lists the resources whose volumes the rules cannot count, and earlier volumes above a limit.",
+      "Lists the resources whose volumes the rules cannot count, and the tolerated volumes that exceed a limit.",
     severity: "medium",
     enforcementLevel: "advisory",
     remediationSteps: "state its volumes in `hybrid:policy.volumes`.",
