@@ -4,7 +4,7 @@ import { parse } from "yaml";
 import { documentedProgram } from "../support/documentedCode";
 import { EngineProject, root } from "../support/engine";
 import { exampleInput } from "../support/examples";
-import { readmeBlock } from "../support/readme";
+import { pageBlock, readmeStackFile } from "../support/readme";
 
 /* The programs of `examples/components`, in stacks that have only secrets. */
 
@@ -61,11 +61,11 @@ it("gives the shortest program the URNs of the one that 0.5.0 documents", async 
     expect([after.findings, after.urns]).toEqual([null, before.urns]);
 });
 
-it("the README's program has the settings of its stack file, and passes the policy pack", async () => {
-  const { config } = parse(readmeBlock("yaml")) as { readonly config: Record<string, unknown> };
+it("the program for a cluster at home has the settings of the README's stack file, and passes the policy pack", async () => {
+  const { config } = parse(readmeStackFile()) as { readonly config: Record<string, unknown> };
   const { "hybrid:apps": _apps, "hybrid:backup": _backup, ...ofCluster } = config;
   const ofFile = await preview(documentedProgram(), ofCluster);
-  const inCode = await preview(documentedProgram("README.md"));
+  const inCode = await preview(pageBlock("docs/pulumi/components.md", "ts title=home.ts"));
   expect([inCode.code, inCode.findings]).toEqual([0, null]);
   expect(inCode.urns).toEqual(ofFile.urns);
   for (const input of [/vmId +: 200\n/, /dedicated *: 12288\n/, /me@example\.org/])

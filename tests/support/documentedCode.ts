@@ -45,8 +45,9 @@ export function documentedCustomFolder(): Readonly<Record<string, string>> {
   };
 }
 
-/** The program of a page that uses the components alone. */
-export function documentedProgram(page = "docs/pulumi/custom-code.md"): string {
+/** The manual's program that uses the components alone. */
+export function documentedProgram(): string {
+  const page = "docs/pulumi/custom-code.md";
   const text = readFileSync(path.join(root, page), "utf8");
   const [, code] = /^```ts title=index\.ts\n([^]*?)^```$/m.exec(text) ?? [];
   if (code === undefined) throw new Error(`${page}: has no example of index.ts`);

@@ -2,12 +2,18 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { root } from "../../config/base/root";
 
-export const readme = readFileSync(path.join(root, "README.md"), "utf8");
-
-/** The content of the README's first code block in a language that contains a text. */
-export const readmeBlock = (language: string, text = ""): string =>
-  readme
+/** The content of a page's first code block in a language that contains a text. */
+export function pageBlock(page: string, language: string, text = ""): string {
+  const block = readFileSync(path.join(root, page), "utf8")
     .split(`\`\`\`${language}\n`)
     .slice(1)
     .map((rest) => rest.split("```")[0] ?? "")
-    .find((block) => block.includes(text)) ?? "";
+    .find((content) => content.includes(text));
+  if (block === undefined) throw new Error(`${page}: has no ${language} block with '${text}'`);
+  return block;
+}
+
+export const readmeBlock = (language: string, text = ""): string =>
+  pageBlock("README.md", language, text);
+
+export const readmeStackFile = (): string => readmeBlock("yaml", "hybrid:cluster:");

@@ -4,7 +4,7 @@ import { writeProjectFiles } from "../../../cli/deploy/interview/project";
 import { root } from "../../../config/base/root";
 import { readStackFile } from "../../../config/file/stackFile";
 import { programNames } from "../../../lab/controlPlane/programs";
-import { readmeBlock } from "../../../tests/support/readme";
+import { readmeStackFile } from "../../../tests/support/readme";
 import { runInside } from "../../grounds/daemons/inside";
 import { missingPrerequisites } from "../../grounds/daemons/prerequisites";
 import { type DaemonStage, runDrills } from "../../grounds/daemons/run";
@@ -53,7 +53,7 @@ runInside(
   () => missingPrerequisites({ programs: ["pulumi", "talos-config", "kubectl", ...programNames] }),
   () =>
     runDrills({ signal: new AbortController().signal }, [
-      deployTwice("the README's stack", "main", readmeBlock("yaml")),
+      deployTwice("the README's stack", "main", readmeStackFile()),
       deployTwice("the production example", "prod", readStackFile(root, "prod")),
     ]),
   { reapsOrphans: true },

@@ -5,7 +5,7 @@ import { root } from "../../../config/base/root";
 import { withBrowser } from "../../harness/browser";
 import { settingsOfText, showcaseText } from "./showcase";
 
-/* `node start.js drills/life/map/picture.ts` draws the picture of the README. The page prefers the font Inter. */
+/* `node start.js drills/life/map/picture.ts` draws the picture of docs/operate/status.md. The page prefers the font Inter. */
 
 const width = 1_280;
 

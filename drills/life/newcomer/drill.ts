@@ -3,6 +3,7 @@ import path from "node:path";
 import { sheetFile } from "../../../cli/backups/sheet/sheet";
 import type { Report } from "../../../cli/health/status/report";
 import { objectAt } from "../../../config/base/json";
+import { screensStackFile } from "../../../tests/support/quotedScreens";
 import { backupTools, type Declaration } from "../../harness/declaration";
 import { prepareForLab, type Owner, stack } from "../../harness/owner";
 import { up } from "../../grounds/cluster/home";
@@ -40,7 +41,7 @@ const needed: readonly (readonly [string, string, string, string?])[] = [
   ["apps/v1", "Deployment", "vaultwarden", "vaultwarden"],
 ];
 
-/** Each value of the README that is the owner's own, with that of the lab. */
+/** Each value of the stack file that is the owner's own, with that of the lab. */
 function ownValuesOf({ context, vendors, bucket }: Estate): readonly (readonly [string, string])[] {
   const lan = context.stage.lab.networks.homePrefix;
   return [
@@ -57,11 +58,9 @@ function ownValuesOf({ context, vendors, bucket }: Estate): readonly (readonly [
 
 async function start(walk: Walk): Promise<void> {
   const { context, owner, type } = walk;
-  const readme = readFileSync(path.join(context.stage.options.root, "README.md"), "utf8");
-  const written = readme.split("```yaml\n")[1]?.split("```")[0] ?? "";
   const own = ownValuesOf(walk).reduce(
     (text, [value, shown]) => text.replaceAll(shown, value),
-    written,
+    screensStackFile(),
   );
   writeFileSync(
     path.join(owner.project, `Pulumi.${stack}.yaml`),
@@ -148,7 +147,7 @@ async function loseHome(walk: Walk): Promise<void> {
 }
 
 const steps: Readonly<Record<string, (walk: Walk) => Promise<void>>> = {
-  "from the README's stack file to 'hybrid status'": start,
+  "from a written stack file to 'hybrid status'": start,
   "no change, a change and a removal": edit,
   "each object of an application and of the Gateway is deleted": deleteEach,
   "the plan of a restore": loseHome,
@@ -157,7 +156,7 @@ const steps: Readonly<Record<string, (walk: Walk) => Promise<void>>> = {
 export const newcomer: Declaration = {
   name: "newcomer",
   description:
-    "Getting started is followed, the README's stack file is deployed and damaged, and each screen is as recorded",
+    "Getting started is followed, a written stack file is deployed and damaged, and each screen is as recorded",
   tools: backupTools,
   run: (context) =>
     withEstate(context, async (estate) => {

@@ -17,7 +17,7 @@ import { runPulumi } from "../../../config/base/pulumi/process";
 import { program, root } from "../../../config/base/root";
 import { ownerPrivileges, ownerPrivilegesSetting } from "../../../simulation/proxmox/permissions";
 import { changeSetting } from "../../../simulation/settings";
-import { readmeBlock } from "../../support/readme";
+import { readmeStackFile } from "../../support/readme";
 import { fakeMachine, runHybrid } from "../../support/runHybrid";
 import { fillToolCache } from "../../support/toolCache";
 import { VendorStub } from "../doctor/vendorStub";
@@ -258,7 +258,7 @@ it("adds only the files of a project to a stack file that was copied", async () 
 });
 
 it("gives a stack file that the owner has written its keys, its secrets and its stack", async () => {
-  const written = `# mine\n${readmeBlock("yaml")}`;
+  const written = `# mine\n${readmeStackFile()}`;
   writeFileSync(at("Pulumi.main.yaml"), written);
   const uuid = "00000000-0000-4000-8000-00000000f1d1";
   const keys = { BACKUP_ACCESS_KEY_ID: "id", BACKUP_SECRET_KEY: "secret-of-the-bucket" };

@@ -1,14 +1,13 @@
 import { randomUUID } from "node:crypto";
-import { readFileSync, rmSync } from "node:fs";
-import path from "node:path";
+import { rmSync } from "node:fs";
 import { parse } from "yaml";
 import { localRemote } from "../../../../cli/backups/state/settings";
 import { type Json, objectsAt } from "../../../../config/base/json";
-import { root } from "../../../../config/base/root";
 import { sharesNamespace } from "../../../../config/sections/sharedStorage";
 import { sharedClaimName } from "../../../../config/model/storage/sharedVolume";
 import { databaseNameOf } from "../../../../features/postgres/databases";
 import { isRealPod } from "../../../../lab/nodes/realPods";
+import { screensStackFile } from "../../../../tests/support/quotedScreens";
 import { burnHome, deployFirst, type Estate, initStack } from "../../../grounds/cluster/estate";
 import { app } from "../../../grounds/cluster/home";
 import type { FaultyProxy } from "../../../grounds/daemons/volumes/faultyProxy";
@@ -31,11 +30,8 @@ export const clusters = {
 export type User = keyof typeof clusters;
 export const users = Object.keys(clusters) as readonly User[];
 
-function appsOfReadme(): readonly Json[] {
-  const [, text = ""] =
-    /```yaml\n(.*?)```/s.exec(readFileSync(path.join(root, "README.md"), "utf8")) ?? [];
-  return objectsAt(parse(text) as Json, "config", "hybrid:apps");
-}
+const appsOfScreens = (): readonly Json[] =>
+  objectsAt(parse(screensStackFile()) as Json, "config", "hybrid:apps");
 
 const volumes = { "/data": 1 };
 const moreApps = [
@@ -52,7 +48,7 @@ export interface Ground extends Estate {
   readonly endpoint: string;
 }
 
-/** The applications of the README and some more on one VM, with their data. */
+/** Immich, Vaultwarden and some more applications on one VM, with their data. */
 export class Family {
   public context: DrillContext;
   public owner: Owner;
@@ -68,7 +64,7 @@ export class Family {
   /** The first application is `removed`. Each database has 200 rows at the time of the files, and 500 in the end. */
   public async deploy(): Promise<void> {
     const { context, ground, owner } = this;
-    const apps = [app("removed", { volumes }), ...appsOfReadme(), ...moreApps];
+    const apps = [app("removed", { volumes }), ...appsOfScreens(), ...moreApps];
     const sections = { apps, sharedStorage: { ...this.#nas, backup: true } };
     await initStack(ground, owner, { shape: "one-vm", sections, endpoint: ground.endpoint });
     owner.edit((file) => {

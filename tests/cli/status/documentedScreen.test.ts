@@ -3,7 +3,8 @@ import { statusScreen } from "../../../cli/health/status/screen";
 import { root } from "../../../config/base/root";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
-import { readmeBlock } from "../../support/readme";
+import { screensStackFile } from "../../support/quotedScreens";
+import { pageBlock } from "../../support/readme";
 import { ago, StatusCluster } from "../../support/statusCluster";
 import { appObjects } from "../backups/cluster";
 
@@ -13,8 +14,8 @@ const linesOf = (screen: string): readonly string[] =>
     .split("\n")
     .map((line) => line.replaceAll(/\b\d+\.\d+\.\d+ /g, " ").replaceAll(/ +/g, " "));
 
-it("the README shows lines of the status of its stack file", async () => {
-  const settings = parseSettings(readmeBlock("yaml"), "main", undefined, root, features);
+it("the manual shows lines of the status of a crashing application", async () => {
+  const settings = parseSettings(screensStackFile(), "main", undefined, root, features);
   const api = new StatusCluster(settings);
   for (const [path, object] of appObjects(settings)) {
     const [, namespace] = /namespaces\/(\w+)\/cronjobs\/backup$/.exec(path) ?? [];
@@ -29,7 +30,8 @@ it("the README shows lines of the status of its stack file", async () => {
   });
   api.logs.set("wiki", "WIKI_TITLE is not set");
   const { report } = await statusThrough(api, { stack: "main", settings });
-  const shown = linesOf(readmeBlock("text")).filter((line) => line !== "…");
+  const documented = pageBlock("docs/operate/troubleshooting.md", "text", "WIKI_TITLE");
+  const shown = linesOf(documented).filter((line) => line !== "…");
   expect(shown.length).toBeGreaterThan(5);
   expect(linesOf(statusScreen(report))).toEqual(expect.arrayContaining(shown));
 });
