@@ -7,7 +7,7 @@ export const images = {
   /** Backs up the volumes of applications. */
   restic: "docker.io/restic/restic:0.19.1",
   /** Copies SQLite databases for a backup. */
-  python: "docker.io/library/python:3.14.6-alpine",
+  python: "docker.io/library/python:3.14.10-alpine",
   modelServer: "docker.io/ollama/ollama:0.35.1",
   nginx: "docker.io/library/nginx:1.30.9",
   caddy: "docker.io/library/caddy:2.11.9",
@@ -21,7 +21,7 @@ export const images = {
   /** Reads `secretFiles` from OpenBao or Vault. */
   openbaoCsiProvider: "quay.io/openbao/openbao-csi-provider:2.0.3",
   /** `vpn` of an application. */
-  gluetun: "ghcr.io/qdm12/gluetun:v3.41.1",
+  gluetun: "ghcr.io/qdm12/gluetun:v3.41.3",
 } as const;
 
 export const vaultImages = {
@@ -46,9 +46,9 @@ export const defaultVersions = {
   talos: "v1.14.8",
   // renovate: datasource=docker depName=ghcr.io/siderolabs/kubelet
   kubernetes: "v1.36.8",
-  /** Long-term support release. The next one needs `mariadb-upgrade`, which operator 26.10.1 can run. */
+  /** Long-term support release. The next one needs `mariadb-upgrade`. The pinned operator cannot run it; 26.10.1 and newer can. */
   // renovate: datasource=docker depName=docker.io/library/mariadb
-  mariaDb: "11.8.9",
+  mariaDb: "11.8.10",
   /** Newest version that powerdns-operator supports. */
   // renovate: datasource=docker depName=docker.io/powerdns/pdns-auth-50
   powerDns: "5.0.8",

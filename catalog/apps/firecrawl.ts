@@ -34,7 +34,7 @@ const queue = {
 
 const broker = {
   name: "broker",
-  image: "docker.io/library/rabbitmq:4.3.5",
+  image: "docker.io/library/rabbitmq:4.3.8",
   user: 999,
   port: 5672,
   sidecar: true,

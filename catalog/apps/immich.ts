@@ -139,7 +139,7 @@ export const immich: ReadyMade = {
     const hasOurStores = !facts.variables.some((name) => /^(DB_URL$|REDIS_)/.test(name));
     const relay = isStored ? facts.relay : undefined;
     return {
-      image: "ghcr.io/immich-app/immich-server:v3.4.1",
+      image: "ghcr.io/immich-app/immich-server:v3.4.2",
       site: "home",
       port,
       cache: "valkey",
@@ -161,7 +161,7 @@ export const immich: ReadyMade = {
       containers: [
         {
           name: "machine-learning",
-          image: "ghcr.io/immich-app/immich-machine-learning:v3.4.1",
+          image: "ghcr.io/immich-app/immich-machine-learning:v3.4.2",
           env: { IMMICH_HOST: "127.0.0.1", HOME: "/cache" },
           mounts: ["/cache"],
           memoryMiB: 512,

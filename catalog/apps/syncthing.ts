@@ -17,7 +17,7 @@ export const syncthing: ReadyMade = {
     data: "STHOMEDIR",
   }),
   settings: ({ hostname, hasLanAddress = false }) => ({
-    image: "docker.io/syncthing/syncthing:2.1.3",
+    image: "docker.io/syncthing/syncthing:2.1.7",
     site: "home",
     port: 8384,
     // Devices authenticate each other by their keys. Without these ports, they connect through public relays.

@@ -27,13 +27,13 @@ const apart = {
 /** The webhook of Gatekeeper, and its audit of existing objects. */
 export const gatekeeper = {
   name: "gatekeeper",
-  source: "3.23.0, open-policy-agent.github.io/gatekeeper/charts",
+  source: "3.23.1, open-policy-agent.github.io/gatekeeper/charts",
   nextVersion: { needs: "The same version in `tools/go/gator`.", hasCrdsDirectory: true },
   release: "gatekeeper",
   namespace: "gatekeeper-system",
   chart: "gatekeeper",
   repository: "https://open-policy-agent.github.io/gatekeeper/charts",
-  version: "3.23.0",
+  version: "3.23.1",
   timeoutSeconds: 600,
   atomic: true,
   defaults: {

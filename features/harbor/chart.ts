@@ -5,7 +5,7 @@ export const namespace = "harbor";
 
 /** The tag of all images. In the release of the chart, a robot account can become administrator. */
 // renovate: datasource=docker depName=docker.io/goharbor/harbor-core
-export const imageTag = "v2.15.4";
+export const imageTag = "v2.15.5";
 
 /** The generated secrets. The chart's defaults are public. */
 export const secretName = "harbor-generated";

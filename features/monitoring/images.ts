@@ -7,7 +7,7 @@ export const images = {
   operator: "quay.io/prometheus-operator/prometheus-operator:v0.93.1",
   reloader: "quay.io/prometheus-operator/prometheus-config-reloader:v0.93.1",
   alertmanager: "quay.io/prometheus/alertmanager:v0.35.1",
-  nodeExporter: "quay.io/prometheus/node-exporter:v1.13.0",
+  nodeExporter: "quay.io/prometheus/node-exporter:v1.13.1",
   prober: "quay.io/prometheus/blackbox-exporter:v0.28.0",
   galeraExporter: "quay.io/prometheus/mysqld-exporter:v0.20.0",
   gpuExporter: "docker.io/utkuozdemir/nvidia_gpu_exporter:1.14.0",
@@ -15,7 +15,7 @@ export const images = {
   stateMetrics: "registry.k8s.io/kube-state-metrics/kube-state-metrics:v2.20.0",
   /** `tools/go/collector` has the same version. */
   collector: "docker.io/otel/opentelemetry-collector-k8s:0.165.0",
-  loki: "docker.io/grafana/loki:3.7.8",
+  loki: "docker.io/grafana/loki:3.7.10",
   grafana: "docker.io/grafana/grafana:13.2.8",
 } as const;
 

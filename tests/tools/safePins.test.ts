@@ -7,6 +7,7 @@ import { completeWord } from "../../cli/commands/completion/definition";
 import { type JsonObject, textAt } from "../../config/base/json";
 import { packageDirectory } from "../../config/base/root";
 import { isOlder, tagOf } from "../../config/base/versions";
+import { runnerImage } from "../../features/gitlabCi/runner";
 import { imageTag as harbor } from "../../features/harbor/chart";
 import { image as authentik } from "../../features/login/authentik/chart";
 import { images as monitoring } from "../../features/monitoring/images";
@@ -16,11 +17,14 @@ it.each([
   ["Authentik", "2026.8.7", "CVE-2026-160086", authentik.tag],
   ["CoreDNS", "1.14.7", "CVE-2026-82399", tagOf(images.coreDns)],
   ["Envoy", "1.37.6", "CVE-2026-73550", tagOf(serverless.envoy)],
+  ["GitLab Runner", "19.5.1", "CVE-2026-111943", tagOf(runnerImage)],
   ["Grafana", "13.2.8", "CVE-2026-111006", tagOf(monitoring.grafana)],
   ["Harbor", "2.15.3", "GHSA-qj39-pjf2-wmrc", harbor],
   ["Helm", "3.22.2", "the loading of external schemas", toolOf("helm").version],
   ["MariaDB", "11.8.9", "CVE-2026-61081", defaultVersions.mariaDb],
+  ["Ollama", "0.35.0", "CVE-2026-103663", tagOf(images.modelServer)],
   ["OpenBao", "2.6.6", "CVE-2026-147656", vaultImages.openbao.tag],
+  ["PowerDNS", "5.0.8", "CVE-2026-73206", defaultVersions.powerDns],
   ["rclone", "1.76.0", "GHSA-hwj7-wp9g-wrv9", tagOf(images.rclone)],
   ["Valkey", "9.1.5", "CVE-2026-125940", tagOf(images.valkey)],
   ["Vault", "2.2.2", "CVE-2026-92735", vaultImages.vault.tag],
