@@ -169,7 +169,7 @@ soak: setup ## run all drills and tests with more repetitions, for hours: ROUNDS
 	@node start.js drills/harness/main.ts interrupted-soak
 
 .PHONY: bench
-bench: build $(PULUMI) $(if $(call is_one_of,lab,$(value NAME)),$(LAB_TOOLS)) $(if $(call is_one_of,waiting,$(or $(value NAME),waiting)),$(call tools,cluster kubectl helm talosctl gofakes3 restic)) $(if $(call is_one_of,restore,$(or $(value NAME),restore)),$(call tools,control-plane gofakes3 restic)) ## measure, and write docs/development/benchmarks.md: all or NAME=<name>, ROUNDS=<number>
+bench: build $(PULUMI) $(if $(call is_one_of,lab readme,$(or $(value NAME),readme)),$(LAB_TOOLS)) $(if $(call is_one_of,waiting,$(or $(value NAME),waiting)),$(call tools,cluster kubectl helm talosctl gofakes3 restic)) $(if $(call is_one_of,restore,$(or $(value NAME),restore)),$(call tools,control-plane gofakes3 restic)) ## measure, and write docs/development/benchmarks.md; NAME=<name> only prints one benchmark; ROUNDS=<number>
 	@ROUNDS=$(call argument,ROUNDS,3) node start.js drills/bench/main.ts $(call optional,NAME)
 
 .PHONY: recover

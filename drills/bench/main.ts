@@ -1,69 +1,51 @@
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, cpus } from "node:os";
 import path from "node:path";
 import { command } from "../../cli/base/command/runMain";
 import { root } from "../../config/base/root";
 import { LabError } from "../../lab/lab";
 import { exclusively } from "../../lab/supervisor/supervisorSocket";
-import type { Bench } from "../harness/bench";
-import { preview } from "./commandTimes";
+import { type Bench, rounds } from "../harness/bench";
+import { currentCommit } from "../harness/runner/record";
 import { firstRuns } from "./firstRuns";
-import { labTimes } from "./labTimes";
+import { idleLab } from "./idleLab";
+import { type Conditions, pageOf, type Result, tableOf } from "./page";
 import { policyPack } from "./policyPack";
 import { growth, plain, release } from "./ratios";
+import { readme } from "./readmeTimes";
 import { restore } from "./restoreTimes";
 import { status } from "./statusTimes";
 import { tests } from "./testTimes";
 import { waiting } from "./waitingTimes";
 
-/* `make bench`: runs the short benchmarks, or the one in the arguments, and updates docs/development/benchmarks.md. */
+/* `make bench`: writes docs/development/benchmarks.md. With a name as its argument, it only prints the figures of that benchmark. */
 
-const benches: readonly Bench[] = [
+const onPage: readonly Bench[] = [
+  readme,
+  waiting,
+  restore,
   release,
   plain,
-  growth,
   policyPack,
-  preview,
+  growth,
   status,
-  waiting,
-  labTimes,
-  restore,
 ];
 
-/** They take much longer than all others together, and run only by name. */
-const longBenches: readonly Bench[] = [tests, ...firstRuns];
+const onlyByName: readonly Bench[] = [idleLab, tests, ...firstRuns];
 
-/** Replaces a section of a document, or appends it. */
-function withSection(document: string, title: string, text: string): string {
-  const heading = `\n## ${title}\n`;
-  const start = document.indexOf(heading);
-  const section = `${heading}\n${text.trim()}\n`;
-  if (start < 0) return document + section;
-  const next = document.indexOf("\n## ", start + 1);
-  return document.slice(0, start) + section + (next < 0 ? "" : document.slice(next));
-}
+const benchDirectory = path.join(root, ".lab", "bench");
 
-async function measure(
-  { name, title, run }: Bench,
-  directory: string,
-  interruption: AbortSignal,
-): Promise<void> {
+/** Prints the figures at once, so that the failure of a later benchmark does not lose them. */
+async function measure({ name, method, run }: Bench, interruption: AbortSignal): Promise<Result> {
+  const directory = path.join(benchDirectory, name);
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
   try {
     const say = (line: string): void => void process.stderr.write(`${name}: ${line}\n`);
-    const text = await run(directory, say, interruption);
+    const result = { name, method, figures: await run(directory, say, interruption) };
     interruption.throwIfAborted();
-    const day = new Date().toISOString().slice(0, 10);
-    const processor = cpus()[0]?.model ?? "an unknown processor";
-    const hardware = `${availableParallelism()} cores of ${processor}`;
-    const file = path.join(root, "docs", "development", "benchmarks.md");
-    const page = readFileSync(file, "utf8");
-    // The introduction names the usual hardware.
-    const isUsual = page.split("\n## ", 1).join("").includes(hardware);
-    const section = `Measured on ${day} with Node ${process.version}${isUsual ? "" : `, on ${hardware}`}.\n\n${text}`;
-    process.stdout.write(`${section}\n`);
-    writeFileSync(file, withSection(page, title, section));
+    process.stdout.write(`${tableOf([result])}\n\n`);
+    return result;
   } catch (error) {
     throw interruption.aborted ? new LabError(`${name}: interrupted`) : error;
   } finally {
@@ -71,17 +53,45 @@ async function measure(
   }
 }
 
-command(async (interruption) => {
-  const [chosen] = process.argv.slice(2);
-  const all = [...benches, ...longBenches];
-  const found = chosen === undefined ? benches : all.filter(({ name }) => name === chosen);
-  if (found.length === 0) {
-    const names = all.map(({ name }) => name).join(", ");
-    throw new LabError(`NAME: must be one of ${names}, got ${chosen ?? ""}`);
+function benchNamed(wanted: string): Bench {
+  const all = [...onPage, ...onlyByName];
+  const bench = all.find(({ name }) => name === wanted);
+  if (bench !== undefined) return bench;
+  const names = all.map(({ name }) => name).join(", ");
+  throw new LabError(`NAME: must be one of ${names}, got ${wanted}`);
+}
+
+/** Some benchmarks measure `HEAD` and others the working tree, so the two must be equal. */
+function currentConditions(): Conditions {
+  const commit = currentCommit();
+  if (commit.endsWith("+")) {
+    throw new LabError(
+      "make bench: the page names one commit, but the tree has uncommitted changes. Fix: commit them, or print one benchmark with NAME=<name>",
+    );
   }
-  const directory = path.join(root, ".lab", "bench");
-  await exclusively(directory, "make bench", async () => {
-    for (const bench of found) await measure(bench, path.join(directory, bench.name), interruption);
+  return {
+    commit,
+    day: new Date().toISOString().slice(0, 10),
+    cores: availableParallelism(),
+    processor: cpus()[0]?.model ?? "an unknown processor",
+    nodeVersion: process.versions.node,
+    rounds,
+  };
+}
+
+async function writePage(interruption: AbortSignal): Promise<void> {
+  const conditions = currentConditions();
+  const results: Result[] = [];
+  for (const bench of onPage) results.push(await measure(bench, interruption));
+  const file = path.join(root, "docs", "development", "benchmarks.md");
+  writeFileSync(file, pageOf(conditions, results, onlyByName));
+}
+
+command(async (interruption) => {
+  const [name] = process.argv.slice(2);
+  await exclusively(benchDirectory, "make bench", async () => {
+    if (name === undefined) await writePage(interruption);
+    else await measure(benchNamed(name), interruption);
   });
   return 0;
 });

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { root } from "../../config/base/root";
 import { readStackFile } from "../../config/file/stackFile";
-import { type Bench, inRounds, ratioOf, roundsText } from "../harness/bench";
+import { type Bench, inRounds, ratioOf } from "../harness/bench";
 import { javaScriptRuntime, packOf, previewOf, writeProject } from "./previewCost";
 
 const oneRulePack = (directory: string): string =>
@@ -17,21 +17,21 @@ new PolicyPack("one-rule", {
 /** The processor time that the policy pack adds to a preview. */
 export const policyPack: Bench = {
   name: "policy-pack",
-  title: "Policy pack",
+  method:
+    "Previews of `Pulumi.prod.yaml`. The engine starts and calls any pack, so only the ratio to a pack with one empty rule shows the cost of our rules.",
   run: async (directory, say) => {
     say("previews of the production example …");
     const preview = await previewOf(path.join(directory, "stack"), readStackFile(root, "prod"));
     const options = [packOf(root), ["--policy-pack", oneRulePack(directory)], []];
     // Fills the caches.
     await preview(packOf(root));
-    const [ours = [], one = [], none = []] = await inRounds(
+    const [ours = [], oneRule = [], none = []] = await inRounds(
       options.map((set) => () => preview(set)),
     );
+    const what = "Processor time of a preview with the policy pack, against";
     return [
-      `| production example with the pack, against | processor time, ${roundsText} |`,
-      "| --- | ---: |",
-      `| no pack | ${ratioOf(ours, none, "cpuSeconds")} |`,
-      `| a pack with one empty rule | ${ratioOf(ours, one, "cpuSeconds")} |`,
-    ].join("\n");
+      { what: `${what} no pack`, value: ratioOf(ours, none, "cpuSeconds") },
+      { what: `${what} a pack with one empty rule`, value: ratioOf(ours, oneRule, "cpuSeconds") },
+    ];
   },
 };

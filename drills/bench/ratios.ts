@@ -6,8 +6,8 @@ import { root } from "../../config/base/root";
 import { readStackFile } from "../../config/file/stackFile";
 import { LabError } from "../../lab/lab";
 import { completeNames, completeText, exampleText } from "../../tests/support/examples";
-import { checkOutBaseline, checkOutRelease, releaseCommit } from "../harness/releaseSources";
-import { type Bench, inRounds, ratioOf, roundsText } from "../harness/bench";
+import { checkOutBaseline, checkOutRelease, lastRelease } from "../harness/releaseSources";
+import { type Bench, type Figure, inRounds, ratioOf } from "../harness/bench";
 import { javaScriptRuntime, packOf, type Preview, previewOf, writeProject } from "./previewCost";
 import { timed, type Timed } from "./processorTime";
 
@@ -23,6 +23,21 @@ for (let index = 1; index < ${resources}; index += 1) {
 }`,
   });
 
+interface Example {
+  readonly name: string;
+  readonly text: string;
+}
+
+const productionExample = (): Example => ({
+  name: "`Pulumi.prod.yaml`",
+  text: readStackFile(root, "prod"),
+});
+
+const completeExample = (shape: (typeof completeNames)[number]): Example => ({
+  name: `the complete example \`${shape}\``,
+  text: completeText(shape),
+});
+
 /** The offline `hybrid preview` of a stack file in a checkout. */
 function commandPreview(checkout: string, stack: string, text: string): () => Promise<Timed> {
   writeFileSync(path.join(checkout, `Pulumi.${stack}.yaml`), text);
@@ -37,60 +52,51 @@ function commandPreview(checkout: string, stack: string, text: string): () => Pr
 /** The processor time of `hybrid preview` of the last commit, against that of the last release. */
 export const release: Bench = {
   name: "release",
-  title: "Against the last release",
+  method:
+    "Both sides run the whole command with the same stack file, engine and packages. The check of the types is skipped.",
   run: async (directory, say) => {
     const [current, released] = [path.join(directory, "head"), path.join(directory, "release")];
     checkOutRelease(root, current, "HEAD");
     checkOutBaseline(root, released);
-    const rows = [
-      `| processor time of \`hybrid preview\`, ${roundsText} | against \`${releaseCommit}\` | target |`,
-      "| --- | ---: | ---: |",
-    ];
-    const stacks = [
-      { name: "complete example `hybrid`", text: completeText("hybrid"), target: 0.5 },
-      { name: "production example", text: readStackFile(root, "prod"), target: 1.05 },
-    ];
-    for (const [index, { name, text, target }] of stacks.entries()) {
-      say(`previews of the ${name} …`);
+    const figures: Figure[] = [];
+    const examples = [productionExample(), completeExample("hybrid")];
+    for (const [index, { name, text }] of examples.entries()) {
+      say(`previews of ${name} …`);
       const sides = [current, released].map((side) => commandPreview(side, `bench${index}`, text));
       // Fills the caches.
       for (const side of sides) await side();
       const [ours = [], theirs = []] = await inRounds(sides);
-      const row = `| ${name} | ${ratioOf(ours, theirs, "cpuSeconds")} | ${target} |`;
-      say(row);
-      rows.push(row);
+      figures.push({
+        what: `Processor time of \`hybrid preview\` for ${name}, against release ${lastRelease}`,
+        value: ratioOf(ours, theirs, "cpuSeconds"),
+      });
     }
-    return rows.join("\n");
+    return figures;
   },
 };
 
 /** The processor time of previews without the pack, against those of as many plain resources. */
 export const plain: Bench = {
   name: "plain",
-  title: "Against plain resources",
+  method:
+    "Neither side has a policy pack. The plain program declares one ConfigMap for each of our resources, so it starts one provider, and our program up to five.",
   run: async (directory, say) => {
-    const rows = [
-      `| processor time, ${roundsText} | resources | against the plain program |`,
-      "| --- | ---: | ---: |",
-    ];
-    const stacks = [
-      { name: "production example", text: readStackFile(root, "prod") },
-      ...completeNames.map((name) => ({
-        name: `complete example \`${name}\``,
-        text: completeText(name),
-      })),
-    ];
-    for (const [index, { name, text }] of stacks.entries()) {
-      say(`previews of the ${name} …`);
+    const figures: Figure[] = [];
+    const examples = [productionExample(), ...completeNames.map(completeExample)];
+    for (const [index, { name, text }] of examples.entries()) {
+      say(`previews of ${name} …`);
       const preview = await previewOf(path.join(directory, String(index)), text);
       // Also fills the caches.
       const { resources } = await preview();
       const [ours = [], ofPlain = []] = await inRounds(
         [root, plainProgram(directory, resources)].map((program) => () => preview([], program)),
       );
-      rows.push(`| ${[name, resources, ratioOf(ours, ofPlain, "cpuSeconds")].join(" | ")} |`);
+      figures.push({
+        what: `Processor time of a preview of ${name}, against a plain program that also has ${resources} resources`,
+        value: ratioOf(ours, ofPlain, "cpuSeconds"),
+      });
     }
-    return rows.join("\n");
+    return figures;
   },
 };
 
@@ -144,35 +150,32 @@ export function grown({ sections }: Growing, count: number): string {
 /** How processor time and memory of a preview with the pack grow with the stack file. */
 export const growth: Bench = {
   name: "growth",
-  title: "Growth",
+  method:
+    "Previews of the shape `hybrid` with the policy pack. Memory is the highest sum over all processes.",
   run: async (directory, say) => {
-    const rows = [
-      `| ratio, ${roundsText} | resources | processor time | memory | target |`,
-      "| --- | ---: | ---: | ---: | ---: |",
-    ];
+    const figures: Figure[] = [];
     // A large stack may exceed the limits of the pack.
     const settings = path.join(directory, "advisory.json");
     writeFileSync(settings, JSON.stringify({ all: "advisory" }));
     const pack = [...packOf(root), "--policy-pack-config", settings];
-    for (const one of growing) {
-      const { what, counts } = one;
+    for (const subject of growing) {
+      const { what, counts } = subject;
       say(`previews with ${counts.join(" and ")} ${what} …`);
       const previews: Preview[] = [];
       for (const count of counts) {
-        previews.push(await previewOf(path.join(directory, `${what}-${count}`), grown(one, count)));
+        previews.push(
+          await previewOf(path.join(directory, `${what}-${count}`), grown(subject, count)),
+        );
       }
       // Fills the caches.
       await previews[0]?.(pack);
       const [few = [], many = []] = await inRounds(previews.map((preview) => () => preview(pack)));
-      const cells = [
-        `${counts[1]} ${what} against ${counts[0]}`,
-        `${many[0]?.resources} against ${few[0]?.resources}`,
-        ratioOf(many, few, "cpuSeconds"),
-        ratioOf(many, few, "memoryMiB"),
-        counts[1] / counts[0],
-      ];
-      rows.push(`| ${cells.join(" | ")} |`);
+      const compared = `a preview with ${counts[1]} ${what} (${many[0]?.resources} resources), against ${counts[0]} ${what} (${few[0]?.resources} resources)`;
+      figures.push(
+        { what: `Processor time of ${compared}`, value: ratioOf(many, few, "cpuSeconds") },
+        { what: `Memory of ${compared}`, value: ratioOf(many, few, "memoryMiB") },
+      );
     }
-    return rows.join("\n");
+    return figures;
   },
 };

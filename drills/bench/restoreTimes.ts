@@ -3,18 +3,19 @@ import path from "node:path";
 import { run } from "../../config/base/processes";
 import { program } from "../../config/base/root";
 import { LabError } from "../../lab/lab";
-import type { Bench } from "../harness/bench";
+import type { Bench, Figure } from "../harness/bench";
 
 /** The data step of a restore against plain restic. It needs the tools of the drill `volumes`. */
 export const restore: Bench = {
   name: "restore",
-  title: "Restore",
+  method:
+    "Both sides restore 20,000 files of 8 KiB and three of 48 MiB into an empty volume, through the backup server. Each request to the bucket is delayed by 40 ms. Both run the same restic with an empty cache, and our side also starts its Job.",
   run: async (directory, say, signal) => {
     say("a backup of 20,000 files, and its restores …");
-    const file = path.join(directory, "table.md");
+    const file = path.join(directory, "figures.json");
     const args = [...program("drills/backups/volumes/main.ts"), "--bench", file];
     const { code, output } = await run(process.execPath, args, { signal });
     if (code !== 0) throw new LabError(`restore: the drill has failed:\n${output}`);
-    return readFileSync(file, "utf8");
+    return JSON.parse(readFileSync(file, "utf8")) as readonly Figure[];
   },
 };

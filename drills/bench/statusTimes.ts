@@ -6,7 +6,7 @@ import { parseStackFile } from "../../config/file/stackText";
 import { features } from "../../features";
 import { StatusCluster } from "../../tests/support/statusCluster";
 import { LabError } from "../../lab/lab";
-import { type Bench, inRounds, ratioOf, roundsText } from "../harness/bench";
+import { type Bench, inRounds, ratioOf } from "../harness/bench";
 import { hybridOf } from "../harness/hybrid";
 import { renderApps } from "../grounds/program";
 import { writeProject } from "./previewCost";
@@ -42,7 +42,7 @@ async function projectWith(directory: string, count: number) {
 /** How the processor time and the requests of `hybrid status` grow with the applications. */
 export const status: Bench = {
   name: "status",
-  title: "Status",
+  method: "The whole command runs against a stand-in for the API server.",
   run: async (directory, say) => {
     const { counts } = applications;
     say(`'hybrid status' with ${counts.join(" and ")} applications …`);
@@ -52,17 +52,14 @@ export const status: Bench = {
       // Fills the caches.
       await projects[0]?.measure();
       const [few = [], many = []] = await inRounds(projects.map(({ measure }) => measure));
-      const cells = [
-        `${counts[1]} applications against ${counts[0]}`,
-        `${many[0]?.requests} against ${few[0]?.requests}`,
-        ratioOf(many, few, "cpuSeconds"),
-        counts[1] / counts[0],
-      ];
+      const compared = `\`hybrid status\` with ${counts[1]} applications, against ${counts[0]} applications`;
       return [
-        `| ratio, ${roundsText} | requests | processor time | target |`,
-        "| --- | ---: | ---: | ---: |",
-        `| ${cells.join(" | ")} |`,
-      ].join("\n");
+        { what: `Processor time of ${compared}`, value: ratioOf(many, few, "cpuSeconds") },
+        {
+          what: `API requests of ${compared}`,
+          value: `${many[0]?.requests} against ${few[0]?.requests}`,
+        },
+      ];
     } finally {
       for (const { served } of projects) served.close();
     }

@@ -13,9 +13,9 @@ import path from "node:path";
 import { runSync } from "../../config/base/processes";
 import { root } from "../../config/base/root";
 import { LabError } from "../../lab/lab";
-import { releaseCommit } from "../harness/releaseSources";
-import type { Bench } from "../harness/bench";
-import { inherited, withoutOwnTools } from "./commandTimes";
+import { lastRelease, releaseCommit } from "../harness/releaseSources";
+import { type Bench, durationText, type Figure } from "../harness/bench";
+import { userEnvironment as env } from "./clones";
 import { timed, type Timed } from "./processorTime";
 
 /** All clones use those of this checkout. Each is copied after those that make builds it from. */
@@ -23,8 +23,6 @@ const tools = ["pulumi", "pulumi-language-nodejs", "pulumi-resource-pulumi-nodej
 
 /** The prerequisites of `make test` in both commits. */
 const setupRule = "test-setup: build $(LAB_PACKAGES) $(PULUMI) $(BIN)/talos-config\n";
-
-const env = inherited({ ...process.env, PATH: withoutOwnTools(process.env["PATH"]) });
 
 const failure = (command: string, { output }: Timed): LabError =>
   new LabError(`${output.split("\n").slice(-40).join("\n")}'${command}' failed. Fix: see above`);
@@ -51,8 +49,6 @@ async function prepare(cwd: string, commit: string): Promise<void> {
 interface Suite {
   readonly commit: string;
   readonly command: "make" | "npm";
-  /** Its processor time, as a share of that of the release's `make test`. */
-  readonly target?: number;
 }
 
 /** The measure of the others. */
@@ -60,13 +56,13 @@ const released: Suite = { commit: releaseCommit, command: "make" };
 
 /** The tests of this checkout run first, because their failures matter most. */
 const suites: readonly Suite[] = [
-  { commit: "HEAD", command: "make", target: 0.7 },
+  { commit: "HEAD", command: "make" },
   released,
-  { commit: "HEAD", command: "npm", target: 0.25 },
+  { commit: "HEAD", command: "npm" },
 ];
 
 interface Outcome {
-  readonly minutes: number;
+  readonly cpuSeconds: number;
   /** Such as `12 passed, 0 failed, 0 skipped`. */
   readonly summary: string;
 }
@@ -101,32 +97,27 @@ async function test(
   const ofMake = existsSync(file) ? readFileSync(file, "utf8").trim() : undefined;
   const summary = command === "make" ? ofMake : /^Tests: +(.+)$/m.exec(result.output)?.[1];
   if (summary === undefined) throw failure(`${command} test`, result);
-  const minutes = result.cpuSeconds / 60;
-  say(`${summary}; exit code ${result.code}; ${minutes.toFixed(1)} min; logs in ${logs}`);
-  return { minutes, summary };
+  const { code, cpuSeconds } = result;
+  say(`${summary}; exit code ${code}; ${durationText(cpuSeconds)}; logs in ${logs}`);
+  return { cpuSeconds, summary };
 }
 
 const nameOf = ({ commit, command }: Suite): string =>
-  `\`${command} test\`${commit === "HEAD" ? "" : ` of \`${commit}\``}`;
+  `\`${command} test\`${commit === "HEAD" ? "" : ` of release ${lastRelease}`}`;
 
-function tableOf(outcomes: ReadonlyMap<Suite, Outcome>): string {
-  const releasedMinutes = outcomes.get(released)?.minutes ?? Number.NaN;
-  const rows = [...outcomes].map(([suite, { minutes, summary }]) => {
-    const ratio = (minutes / releasedMinutes).toFixed(2);
-    const target = suite.target ?? "none";
-    return `| ${nameOf(suite)} | ${summary} | ${minutes.toFixed(1)} min | ${ratio} | ${target} |`;
-  });
-  return [
-    "| one run | tests | processor time | ratio | target |",
-    "| --- | --- | ---: | ---: | ---: |",
-    ...rows,
-  ].join("\n");
+function figuresOf(outcomes: ReadonlyMap<Suite, Outcome>): readonly Figure[] {
+  const releasedSeconds = outcomes.get(released)?.cpuSeconds ?? Number.NaN;
+  return [...outcomes].map(([suite, { cpuSeconds, summary }]) => ({
+    what: `Processor time of ${nameOf(suite)} (${summary})`,
+    value: `${durationText(cpuSeconds)}, ratio ${(cpuSeconds / releasedSeconds).toFixed(2)}`,
+  }));
 }
 
 /** The processor time of `npm test` and `make test`, against `make test` of the last release. */
 export const tests: Bench = {
   name: "tests",
-  title: "Tests",
+  method:
+    "The processor time of `make test` and `npm test`, against `make test` of the last release. Each suite runs once, in a new clone with empty caches, after its packages and tools are installed. The logs stay in `.tools/log/bench-tests/`.",
   run: async (_directory, say) => {
     // Outside of this checkout, whose packages Node would find.
     const directory = mkdtempSync(path.join(tmpdir(), "hybrid-tests-"));
@@ -143,7 +134,7 @@ export const tests: Bench = {
         say(`${nameOf(suite)} …`);
         outcomes.set(suite, await test(cloneOf(suite), suite, say));
       }
-      return tableOf(outcomes);
+      return figuresOf(outcomes);
     } finally {
       rmSync(directory, { recursive: true, force: true });
     }

@@ -8,9 +8,9 @@ import { Stage } from "../grounds/cluster/stage";
 import { firstDay } from "../grounds/cluster/firstDay";
 import { type Owner, stack } from "../harness/owner";
 import { LabError } from "../../lab/lab";
-import { checkOutBaseline, releaseCommit } from "../harness/releaseSources";
+import { checkOutBaseline, lastRelease } from "../harness/releaseSources";
 import { deployFirst, initStack, withEstate } from "../grounds/cluster/estate";
-import { type Bench, inRounds, ratioOf, roundsText } from "../harness/bench";
+import { type Bench, type Figure, inRounds, ratioOf } from "../harness/bench";
 import { hybridOf } from "../harness/hybrid";
 import { timed } from "./processorTime";
 
@@ -25,7 +25,6 @@ interface Comparison {
   readonly theirs: readonly string[];
   /** Both must print it, or they have not done the same work. */
   readonly prints: RegExp;
-  readonly target?: number;
 }
 
 const comparisons = (release: string): readonly Comparison[] => [
@@ -43,18 +42,17 @@ const comparisons = (release: string): readonly Comparison[] => [
       "policies",
     ],
     prints: /: no changes$|^Resources:\n +\d+ unchanged$/m,
-    target: 1.35,
   },
   {
-    what: `\`hybrid status\`, against that of \`${releaseCommit}\``,
+    what: `\`hybrid status\`, against release ${lastRelease}`,
     ours: [hybridOf(), "status"],
     theirs: [hybridOf(release), "status"],
     prints: /: healthy$/m,
   },
 ];
 
-async function rowOf(owner: Owner, comparison: Comparison): Promise<string> {
-  const { what, ours, theirs, prints, target = "none" } = comparison;
+async function compare(owner: Owner, comparison: Comparison): Promise<readonly Figure[]> {
+  const { what, ours, theirs, prints } = comparison;
   const passphrase = readFileSync(passphraseFile(owner.project, stack), "utf8").trim();
   const env = { ...owner.env, PULUMI_CONFIG_PASSPHRASE: passphrase };
   const sides = [ours, theirs].map((words) => async (): Promise<Times> => {
@@ -69,21 +67,21 @@ async function rowOf(owner: Owner, comparison: Comparison): Promise<string> {
   // Fills the caches.
   for (const side of sides) await side();
   const [measured = [], against = []] = await inRounds(sides);
-  const ratios = (["cpuSeconds", "seconds"] as const).map((key) => ratioOf(measured, against, key));
-  return `| ${[what, ...ratios, target].join(" | ")} |`;
+  return [
+    { what: `Duration of ${what}`, value: ratioOf(measured, against, "seconds") },
+    { what: `Processor time of ${what}`, value: ratioOf(measured, against, "cpuSeconds") },
+  ];
 }
 
 /** What an owner waits for, on the cluster of the drill `life`. */
 export const waiting: Bench = {
   name: "waiting",
-  title: "What an owner waits for",
+  method:
+    "The cluster is one simulated VPS with an application and a bucket, on the lab's control plane. `pulumi preview` has the same stack and policy pack, and also skips its checkpoints.",
   run: async (directory, say, signal) => {
     const release = path.join(directory, "release");
     checkOutBaseline(root, release);
-    const rows = [
-      `| ratio, ${roundsText} | processor time | duration | target |`,
-      "| --- | ---: | ---: | ---: |",
-    ];
+    const figures: Figure[] = [];
     const stage = await Stage.open({ root, directory: path.join(directory, "lab"), signal });
     await withEstate(new DrillContext(stage, () => undefined), async (estate) => {
       say("a cluster on one VPS …");
@@ -92,9 +90,9 @@ export const waiting: Bench = {
       await deployFirst(estate, owner);
       for (const comparison of comparisons(release)) {
         say(`${comparison.what} …`);
-        rows.push(await rowOf(owner, comparison));
+        figures.push(...(await compare(owner, comparison)));
       }
     }).finally(() => stage.close());
-    return rows.join("\n");
+    return figures;
   },
 };

@@ -1,28 +1,32 @@
-/** One section of docs/development/benchmarks.md. */
+/** One row of the table in docs/development/benchmarks.md. Both texts are Markdown. */
+export interface Figure {
+  readonly what: string;
+  readonly value: string;
+}
+
 export interface Bench {
   /** As in `make bench NAME=…`. */
   readonly name: string;
-  /** Heading of the section. */
-  readonly title: string;
-  /**
-   * @param directory empty, and removed afterwards
-   * @returns the text of the section, in Markdown
-   */
+  /** What a reader of the figures must know, in Markdown. */
+  readonly method: string;
+  /** @param directory empty, and removed afterwards */
   readonly run: (
     directory: string,
     say: (text: string) => void,
     interruption: AbortSignal,
-  ) => Promise<string>;
+  ) => Promise<readonly Figure[]>;
 }
 
 /** Number of measurements for each median. */
 export const rounds = Number(process.env["ROUNDS"] ?? 3);
 
-/** For the heading of a table. */
-export const roundsText = rounds === 1 ? "one round" : `median of ${rounds} rounds`;
+export function durationText(seconds: number): string {
+  if (seconds >= 90) return `${(seconds / 60).toFixed(1)} min`;
+  return `${seconds.toFixed(seconds < 10 ? 1 : 0)} s`;
+}
 
 export const median = (values: readonly number[]): number =>
-  values.toSorted((one, other) => one - other)[Math.floor(values.length / 2)] ?? Number.NaN;
+  values.toSorted((left, right) => left - right)[Math.floor(values.length / 2)] ?? Number.NaN;
 
 /** Alternates between the measurements. @returns for each of them, its result in each round */
 export async function inRounds<T>(
@@ -41,7 +45,9 @@ export function ratioOf<Key extends string>(
   against: readonly Readonly<Record<Key, number>>[],
   key: Key,
 ): string {
-  const ratios = measured.map((one, round) => one[key] / (against[round]?.[key] ?? Number.NaN));
+  const ratios = measured.map(
+    (result, round) => result[key] / (against[round]?.[key] ?? Number.NaN),
+  );
   const range = ` (${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)})`;
   return median(ratios).toFixed(2) + (ratios.length > 1 ? range : "");
 }

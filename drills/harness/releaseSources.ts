@@ -12,8 +12,10 @@ export const releaseCommits = {
   "0.7.0": "50898b88",
 } as const;
 
-/** The last release. */
-export const releaseCommit: string = releaseCommits["0.7.0"];
+export const lastRelease = "0.7.0";
+
+/** The commit of the last release. */
+export const releaseCommit: string = releaseCommits[lastRelease];
 
 /** Up to 0.7.0, the files of these folders are in `tools/` itself. */
 function toolsFolder(release: string, name: "go" | "loader"): string {

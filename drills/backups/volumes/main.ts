@@ -16,9 +16,9 @@ runInside(
   __filename,
   () => missingPrerequisites(volumeNeeds),
   async () => {
-    const table = argumentOf("bench");
+    const figuresFile = argumentOf("bench");
     const usual = process.argv.includes("--long") ? longDrills : drills;
-    const scenarios = table === undefined ? usual : [restoreTimes(table)];
+    const scenarios = figuresFile === undefined ? usual : [restoreTimes(figuresFile)];
     const chosen = options.record === undefined ? scenarios : [recordTo(options.record)];
     const stage = await VolumeStage.open(options.record === undefined ? {} : copySettings);
     const code = await runDrills(stage, chosen);

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { once } from "node:events";
-import { inRounds, median, ratioOf, roundsText } from "../../harness/bench";
+import { type Figure, inRounds, ratioOf } from "../../harness/bench";
 import { giveTo } from "../../grounds/daemons/container";
 import type { Drill } from "../../harness/drill";
 import { podOfCronJob, start } from "./longBackups";
@@ -21,13 +21,13 @@ async function fill(): Promise<void> {
   await giveTo(1_000, pages(app));
 }
 
-/** Writes the table of `make bench NAME=restore` to a file. */
+/** Writes the figures of `make bench NAME=restore` to a JSON file. */
 export const restoreTimes = (file: string): Drill<VolumeStage> => ({
   name: "restore times",
   description: "the data step against plain restic, behind a delay of 40 ms",
   run: async (context) => {
     const { proxy } = context.stage;
-    const { id, bytes } = await backedUp(context, fill);
+    const { id } = await backedUp(context, fill);
     const plain = async (): Promise<string> => {
       const script = `restic restore --no-lock ${id}:/volumes/data --target /volumes/data`;
       const { child } = start(context, app, podOfCronJob(context, app, "restore"), script, {});
@@ -40,7 +40,7 @@ export const restoreTimes = (file: string): Drill<VolumeStage> => ({
       context.check("its error", await work(), "");
       return {
         seconds: (performance.now() - started) / 1_000,
-        share: (proxy.downloaded - before) / bytes,
+        bytes: proxy.downloaded - before,
       };
     };
     proxy.delayMilliseconds = 40;
@@ -48,17 +48,11 @@ export const restoreTimes = (file: string): Drill<VolumeStage> => ({
       measured(() => dataStep(context, id)),
       measured(plain),
     ]);
-    const row = (name: string, results: typeof ours): string =>
-      `| ${name} | ${median(results.map(({ seconds }) => seconds)).toFixed(1)} | ${median(results.map(({ share }) => share)).toFixed(2)} |`;
-    const lines = [
-      `20,000 files of 8 KiB and three of 48 MiB into an empty volume, through the backup server, with 40 ms before each request to the bucket.`,
-      `The data step takes ${ratioOf(ours, restic, "seconds")} times as long as restic alone; the goal is 1.2.`,
-      "",
-      `| ${roundsText} | seconds | downloaded, as a share of the repository |`,
-      "| --- | ---: | ---: |",
-      row("the data step of `hybrid restore`, with its Job", ours),
-      row("`restic restore`", restic),
+    const compared = "the data step of `hybrid restore`, against `restic restore`";
+    const figures: readonly Figure[] = [
+      { what: `Duration of ${compared}`, value: ratioOf(ours, restic, "seconds") },
+      { what: `Bytes downloaded by ${compared}`, value: ratioOf(ours, restic, "bytes") },
     ];
-    writeFileSync(file, lines.join("\n"));
+    writeFileSync(file, JSON.stringify(figures));
   },
 });

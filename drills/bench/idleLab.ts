@@ -22,41 +22,33 @@ const processorSeconds = (directory: string): number =>
     .flatMap(({ pid }) => statOf(pid).slice(11, 13))
     .reduce((sum, ticks) => sum + Number(ticks), 0) / ticksPerSecond;
 
-/** The duration of `hybrid lab` and `hybrid lab down`, and the load of an idle lab. */
-export const labTimes: Bench = {
+/** The processor load of a lab in which nothing happens. */
+export const idleLab: Bench = {
   name: "lab",
-  title: "The lab",
+  method: `The processor load of an idle lab for ${idleSeconds} s, from ${settlingSeconds} s after its deployment.`,
   run: async (benchDirectory, say, interruption) => {
     const directory = path.join(benchDirectory, "lab");
     const silent = (): undefined => undefined;
     const progress = new Progress({ screen: { write: silent } });
     const options = { root, directory, networks, interruption, progress, say: silent };
-    const rows: string[] = [];
-    const time = async (
-      step: string,
+    const step = async (
+      line: string,
       work: (given: typeof options) => Promise<number>,
     ): Promise<void> => {
-      say(`${step} …`);
-      const start = performance.now();
+      say(`${line} …`);
       const code = await work(options);
-      if (code !== 0) throw new Error(`${step} failed with exit code ${code}`);
-      const seconds = (performance.now() - start) / 1_000;
-      rows.push(`| ${step} | ${seconds.toFixed(1)} s |`);
+      if (code !== 0) throw new Error(`${line} failed with exit code ${code}`);
     };
     try {
-      await time("`hybrid lab`, the first time", bringUp);
-      await time("`hybrid lab` without a change", bringUp);
+      await step("hybrid lab", bringUp);
       say(`idle for ${settlingSeconds + idleSeconds} s …`);
       await sleep(settlingSeconds * 1_000, undefined, { signal: interruption });
       const before = processorSeconds(directory);
       await sleep(idleSeconds * 1_000, undefined, { signal: interruption });
       const percent = (100 * (processorSeconds(directory) - before)) / idleSeconds;
-      rows.push(
-        `| idle for ${idleSeconds} s, from ${settlingSeconds} s later | ${percent.toFixed(1)} % of a core |`,
-      );
+      return [{ what: "Load of an idle lab", value: `${percent.toFixed(1)} % of a core` }];
     } finally {
-      await time("`hybrid lab down`", takeDown);
+      await step("hybrid lab down", takeDown);
     }
-    return ["| step | measured |", "| --- | ---: |", ...rows].join("\n");
   },
 };
