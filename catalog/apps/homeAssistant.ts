@@ -44,7 +44,7 @@ export const homeAssistant: ReadyMade = {
       impact: "the restore of a crafted backup can run code",
     },
   ],
-  tested: "its owner, an automation",
+  tested: "login of the owner, an automation",
   firstLogin: { user: "admin", secret: "ADMIN_PASSWORD" },
   limits: () => ({ files: { "/config/.storage/.+": rewritten } }),
   settings: ({ homeNetwork, own }) => ({

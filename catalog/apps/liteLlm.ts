@@ -51,7 +51,7 @@ export const liteLlm: ReadyMade = {
       impact: "a user can become an administrator and run code",
     },
   ],
-  tested: "an answer of 1.108.33; without its database",
+  tested: "1.108.33: a chat answer, without PostgreSQL",
   database: "postgres",
   peakConnections: () => 10,
   hasOwnDatabase: ({ variables }) => variables.includes("DATABASE_URL"),

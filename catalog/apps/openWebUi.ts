@@ -46,7 +46,7 @@ export const openWebUi: ReadyMade = {
   title: "Open WebUI",
   purpose: "chat with language models",
   repositories: ["ghcr.io/open-webui/open-webui", "docker.io/openwebui/open-webui"],
-  tested: "an answer, PostgreSQL, login",
+  tested: "a chat answer, PostgreSQL, login",
   database: { extensions: ["vector"] },
   peakConnections: (env) => ("DATABASE_POOL_SIZE" in env ? NaN : 45),
   isDatabaseOptional: true,

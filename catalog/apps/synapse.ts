@@ -82,7 +82,7 @@ export const synapse: ReadyMade = {
       impact: "it has severe vulnerabilities, above all with federation",
     },
   ],
-  tested: "message, PostgreSQL, login",
+  tested: "a message, PostgreSQL, login",
   database: { locale: "C" },
   peakConnections: () => 10,
   login: { mode: "oidc", redirects: ["/_synapse/client/oidc/callback"] },

@@ -8,7 +8,7 @@ export const syncthing: ReadyMade = {
   title: "Syncthing",
   purpose: "file synchronization",
   repositories: ["docker.io/syncthing/syncthing", "lscr.io/linuxserver/syncthing"],
-  tested: "2.0.15: a file between two",
+  tested: "2.0.15: a file synced between two instances",
   login: "proxy",
   firstLogin: { user: "admin", secret: "ADMIN_PASSWORD" },
   limits: () => ({
