@@ -1,4 +1,6 @@
 import { existsSync } from "node:fs";
+import path from "node:path";
+import { root } from "../../../config/base/root";
 import type { Needs } from "../../grounds/daemons/prerequisites";
 import type { Drill } from "../../harness/drill";
 import { missingForRealNode } from "../../grounds/realNode/prerequisites";
@@ -21,7 +23,9 @@ export const talosClusterNeeds = {
 export const missingForTalosCluster = (): string[] => [
   ...missingOfGivenTalos(),
   ...missingForRealNode(talosClusterNeeds),
-  ...(existsSync(builtRoot) ? [] : [`${builtRoot}: missing; make drill NAME=first-up`]),
+  ...(existsSync(builtRoot)
+    ? []
+    : [`${path.relative(root, builtRoot)}: missing; make drill NAME=first-up`]),
 ];
 
 /** A scenario on the running cluster. If it is the first, it creates the cluster. */

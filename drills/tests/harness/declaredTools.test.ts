@@ -40,7 +40,9 @@ it("reports a missing system program before make starts", async () => {
   expect([code, stderr]).toEqual([3, expect.stringMatching(/socat.*: missing; apt-get install/)]);
 });
 
-it("does not report the programs that make builds", () => {
-  const missing = missingForProgram("drills/network/gateway/main.ts");
-  expect(missing.filter((line) => line.includes(".tools"))).toEqual([]);
-});
+it.each(["drills/network/gateway/main.ts", "drills/nodes/talosCluster/main.ts"])(
+  "does not report what make builds for %s",
+  (file) => {
+    expect(missingForProgram(file).filter((line) => line.includes(".tools"))).toEqual([]);
+  },
+);
