@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { parse, parseAllDocuments } from "yaml";
+import { parse } from "yaml";
 import { charts } from "../../catalog";
 import { runtimeClassName } from "../../components/inference/gpuChartValues";
 import { machinePatch } from "../../components/talos/machine";
@@ -12,10 +12,9 @@ import { type ApiObject, referenceTo } from "../../lab/kubernetes/apiObject";
 import { nodesWithCards } from "../../tests/support/cards";
 import { settingsInput } from "../../tests/support/settings";
 import { startAlone } from "../grounds/controlPlane/alone";
-import { run } from "../grounds/daemons/command";
-import { programOf } from "../grounds/daemons/prerequisites";
 import { objectsIn, renderProgram } from "../grounds/program";
 import { CannotRunError } from "../harness/cannotRunError";
+import { renderChart } from "../harness/charts";
 import type { Stoppable } from "../harness/confinedProcess";
 import { startController } from "../harness/controller";
 import type { Declaration } from "../harness/declaration";
@@ -65,17 +64,14 @@ async function runSteps(context: DrillContext, started: Stoppable[]): Promise<vo
       admission: {},
     }),
   );
-  const rendered = await run(
-    programOf("helm"),
-    ["template", release, given.chart, "--include-crds", "-n", namespace, "-f", "-"],
-    JSON.stringify(objectAt(releasesOf(release)[0], "values")),
-  );
+  const values = objectAt(releasesOf(release)[0], "values");
+  const ofChart = await renderChart(charts.gpuOperator, given.chart, values, "--include-crds");
   const nodes = settings.nodes.map((node) => nodeObject(settings, node));
   const objects = [
     ...nodes,
     ...objectsOf("feature:admission"),
     ...objectsIn([namespace], objectsOf("inference")),
-    ...parseAllDocuments(rendered).flatMap((one) => (one.toJSON() as ApiObject | null) ?? []),
+    ...ofChart,
   ] as ApiObject[];
 
   for (const one of ["log", "opt"]) mkdirSync(path.join(directory, one), { recursive: true });

@@ -1,6 +1,7 @@
 import { readFileSync, renameSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
+import { passphraseFile } from "../../../cli/stack/passphrase";
 import { diskOfHandle } from "../../../cli/stack/vendors/attachedDisks";
 import { type Json, objectAt, textAt } from "../../../config/base/json";
 import { etcdDirectoryOf } from "../../../lab/controlPlane/controlPlane";
@@ -72,7 +73,7 @@ export class MarkedCluster {
       NODE: worker,
       NODE_ADDRESS: this.machine(controlPlane).address,
       WORK: this.world.directory,
-      PULUMI_CONFIG_PASSPHRASE_FILE: path.join(this.owner.project, `keys/${stack}.passphrase`),
+      PULUMI_CONFIG_PASSPHRASE_FILE: passphraseFile(this.owner.project, stack),
       PULUMI_SKIP_CONFIRMATIONS: "true",
     };
     const { code, output } = await this.owner.shell(commands, values, input);

@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { parse, parseAllDocuments, stringify } from "yaml";
+import { parse, stringify } from "yaml";
 import { charts } from "../../../catalog";
 import { dnsSolver } from "../../../components/dns/dns01";
 import { apiKeySecret } from "../../../components/dns/names";
@@ -11,9 +11,9 @@ import { ApiClient } from "../../../lab/kubernetes/apiClient";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import { settingsInput } from "../../../tests/support/settings";
 import { startAlone } from "../../grounds/controlPlane/alone";
-import { run } from "../../grounds/daemons/command";
-import { dnsNeeds, missingPrerequisites, programOf } from "../../grounds/daemons/prerequisites";
+import { dnsNeeds, missingPrerequisites } from "../../grounds/daemons/prerequisites";
 import { objectsIn, renderProgram } from "../../grounds/program";
+import { renderChart } from "../../harness/charts";
 import { type Stoppable, startConfined } from "../../harness/confinedProcess";
 import { tokenOf } from "../../harness/controller";
 import type { Declaration } from "../../harness/declaration";
@@ -35,15 +35,8 @@ async function runSteps(context: DrillContext, started: Stoppable[]): Promise<vo
   const chart = parse(readFileSync(path.join(given.chart, "Chart.yaml"), "utf8")) as Json;
   context.check("the version of the chart", textAt(chart, "version"), version);
   const program = await renderProgram(settingsInput());
-  const values = JSON.stringify(objectAt(program.releasesOf(release)[0], "values"));
-  const rendered = await run(
-    programOf("helm"),
-    ["template", release, given.chart, "-n", namespace, "-f", "-"],
-    values,
-  );
-  const ofChart = parseAllDocuments(rendered).flatMap(
-    (one) => (one.toJSON() as ApiObject | null) ?? [],
-  );
+  const values = objectAt(program.releasesOf(release)[0], "values");
+  const ofChart = await renderChart(charts.pdnsWebhook, given.chart, values);
   const [secret] = objectsIn([namespace], program.objectsOf("dns"));
 
   mkdirSync(path.join(directory, "log"), { recursive: true });

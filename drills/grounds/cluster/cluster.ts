@@ -15,6 +15,13 @@ interface Outputs {
   readonly kubeconfig: string;
 }
 
+/** Reaches the API server even if no node is reachable. */
+export function adminKubeconfigOf({ directory }: Lab): string {
+  const file = supervisorStatus(directory)?.adminKubeconfig;
+  if (file === undefined) throw new LabError("there is no API server");
+  return readFileSync(file, "utf8");
+}
+
 /** The deployed cluster: its inventory, its API, and what the simulated vendors know of it. */
 export class Cluster {
   #client: { readonly kubeconfig: string; readonly api: ApiClient } | undefined;
@@ -44,11 +51,8 @@ export class Cluster {
     return this.#outputs.nodes.find(({ name }) => name === node)?.address ?? "";
   }
 
-  /** Reaches the API server even if no node is reachable. */
   public adminKubeconfig(): string {
-    const file = supervisorStatus(this.lab.directory)?.adminKubeconfig;
-    if (file === undefined) throw new LabError("there is no API server");
-    return readFileSync(file, "utf8");
+    return adminKubeconfigOf(this.lab);
   }
 
   /** A client with `adminKubeconfig`. */

@@ -16,7 +16,7 @@ import {
 import { ApiClient } from "../../../lab/kubernetes/apiClient";
 import { requireEnd, types } from "../../harness/hybrid";
 import type { DrillContext } from "../../harness/drill";
-import { prepareForLab, Owner, stack } from "../../harness/owner";
+import { prepareForLab, Owner, stack, type Typed } from "../../harness/owner";
 import { up } from "./home";
 import { startVendors } from "./vendors";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
@@ -178,6 +178,13 @@ export function burnHome({ context }: Estate): void {
   for (const kind of ["vm", "volume", "file", "role", "user", "token", "acl"] as const) {
     for (const [id] of proxmox.objects(kind).entries()) proxmox.objects(kind).remove(id);
   }
+}
+
+/** Restores from the recovery sheet, after `burnHome`. */
+export function restoreAtNewHome({ sheet, vendors }: Estate, owner: Owner): Promise<Typed> {
+  const newHome = ["--lost", "home", "--proxmox", vendors.proxmox, "--proxmox-insecure"];
+  const variables = { PROXMOX_VE_API_TOKEN: proxmoxToken(1) };
+  return owner.hybrid(["restore", sheet, ...newHome, "--yes"], { variables });
 }
 
 /** A command and all that it has started. */

@@ -1,11 +1,10 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { parseAllDocuments } from "yaml";
 import { charts } from "../../../catalog";
 import { uidOf } from "../../../cli/stack/cluster/objects";
 import { type JsonObject, mergeJson, objectAt } from "../../../config/base/json";
 import { fieldManager } from "../../../config/base/kubernetes/fieldManager";
-import { outputOf, type RunResult } from "../../../config/base/processes";
+import type { RunResult } from "../../../config/base/processes";
 import { root } from "../../../config/base/root";
 import { fullKey } from "../../../config/file/stackKeys";
 import { type ApiObject, referenceTo } from "../../../lab/kubernetes/apiObject";
@@ -16,6 +15,7 @@ import { programOf } from "../../grounds/daemons/prerequisites";
 import { type Program, renderProgram } from "../../grounds/program";
 import type { Image } from "../../grounds/realNode/images";
 import type { Context } from "../../grounds/realNode/pods/podDrill";
+import { renderChart } from "../../harness/charts";
 import { shell } from "../../harness/hybrid";
 
 /* The owner's project and cluster, and what Pulumi, Helm and External Secrets would write to it. */
@@ -86,21 +86,15 @@ export const typed = ({ stage }: Context, line: string): Promise<RunResult> =>
   });
 
 /** The objects of the chart, with the program's values and these. */
-export async function chartObjects(
+export function chartObjects(
   program: Program,
   more: JsonObject = {},
 ): Promise<readonly ApiObject[]> {
-  const { release, namespace } = charts.reloader;
   const values = [{ image: { tag } }, more].reduce(
     mergeJson,
-    objectAt(program.releasesOf(release)[0], "values"),
+    objectAt(program.releasesOf(charts.reloader.release)[0], "values"),
   );
-  const chart = path.join(root, ".tools", "charts", "reloader");
-  const args = ["template", release, chart, "--namespace", namespace, "--values", "-"];
-  const text = await outputOf(programOf("helm"), args, { input: JSON.stringify(values) });
-  return parseAllDocuments(text).flatMap(
-    (document) => (document.toJSON() as ApiObject | null) ?? [],
-  );
+  return renderChart(charts.reloader, path.join(root, ".tools", "charts", "reloader"), values);
 }
 
 /** Pulumi replaces a Secret whose data differs. */

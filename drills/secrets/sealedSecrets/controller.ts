@@ -1,44 +1,16 @@
-import { readFileSync } from "node:fs";
-import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { parseAllDocuments } from "yaml";
 import { charts } from "../../../catalog";
 import { createdAt, isDeleted, labelOf, uidOf } from "../../../cli/stack/cluster/objects";
-import { type Json, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
-import { outputOf } from "../../../config/base/processes";
-import { root } from "../../../config/base/root";
 import { ApiClient } from "../../../lab/kubernetes/apiClient";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import type { Lab } from "../../../lab/lab";
-import { supervisorStatus } from "../../../lab/supervisor/control";
-import { programOf } from "../../grounds/daemons/prerequisites";
+import { adminKubeconfigOf } from "../../grounds/cluster/cluster";
 import type { Stoppable } from "../../harness/confinedProcess";
 import { startController } from "../../harness/controller";
 
 const { release, namespace } = charts.sealedSecrets;
-
-export const adminKubeconfigOf = ({ directory }: Lab): string =>
-  readFileSync(supervisorStatus(directory)?.adminKubeconfig ?? "", "utf8");
-
-/** The objects of the chart in the controller's module. @param values of the program's release */
-export async function renderChart(values: Json): Promise<readonly ApiObject[]> {
-  const chart = path.join(root, ".tools", "charts", "sealed-secrets");
-  const args = [
-    "template",
-    release,
-    chart,
-    "--namespace",
-    namespace,
-    "--include-crds",
-    "--values",
-    "-",
-  ];
-  const text = await outputOf(programOf("helm"), args, { input: JSON.stringify(values) });
-  return parseAllDocuments(text).flatMap(
-    (document) => (document.toJSON() as ApiObject | null) ?? [],
-  );
-}
 
 /** Runs the real controller for the newest simulated pod of its Deployment, with the chart's CRD, rights and flags. */
 export class SealingController {

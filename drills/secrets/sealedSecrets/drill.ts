@@ -1,19 +1,22 @@
+import path from "node:path";
 import { charts } from "../../../catalog";
-import { type Json, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { root } from "../../../config/base/root";
+import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import {
   burnHome,
   deployFirst,
   type Estate,
   initStack,
-  proxmoxToken,
+  restoreAtNewHome,
   withEstate,
 } from "../../grounds/cluster/estate";
 import { up } from "../../grounds/cluster/home";
 import { missingPrerequisites } from "../../grounds/daemons/prerequisites";
+import { deployedValues, renderChart } from "../../harness/charts";
 import { backupTools, type Declaration } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
 import { checkEnd, fails, requireEnd } from "../../harness/hybrid";
-import { renderChart, SealingController } from "./controller";
+import { SealingController } from "./controller";
 import { backUpObjects } from "./objectBackup";
 import { Sealing } from "./sealing";
 
@@ -150,11 +153,7 @@ async function rotateToOwnPair(scenario: Scenario, files: SealedFiles): Promise<
 async function restore(scenario: Scenario, files: SealedFiles): Promise<void> {
   const { context, estate, sealing } = scenario;
   burnHome(estate);
-  const newHome = ["--lost", "home", "--proxmox", estate.vendors.proxmox, "--proxmox-insecure"];
-  const variables = { PROXMOX_VE_API_TOKEN: proxmoxToken(1) };
-  const end = await sealing.owner.hybrid(["restore", estate.sheet, ...newHome, "--yes"], {
-    variables,
-  });
+  const end = await restoreAtNewHome(estate, sealing.owner);
   context.measure("its output", `\n${end.output}`);
   requireEnd(context, end, 0, "main: restored");
   await expectToken(scenario, "before the rotation");
@@ -204,12 +203,12 @@ async function retire(scenario: Scenario, files: SealedFiles): Promise<void> {
   );
 }
 
-async function deployedValues(sealing: Sealing): Promise<Json> {
-  const state = JSON.parse(await sealing.type("pulumi stack export")) as Json;
-  const release = objectsAt(state, "deployment", "resources").find(
-    (resource) => textAt(resource, "inputs", "chart") === charts.sealedSecrets.chart,
-  );
-  return valueAt(release, "inputs", "values") ?? null;
+/** The objects of the chart in the controller's module, with the values that the program has deployed. */
+async function chartObjects(sealing: Sealing): Promise<readonly ApiObject[]> {
+  const chart = charts.sealedSecrets;
+  const values = deployedValues(await sealing.type("pulumi stack export"), chart.chart);
+  const directory = path.join(root, ".tools", "charts", "sealed-secrets");
+  return renderChart(chart, directory, values, "--include-crds");
 }
 
 async function run(context: DrillContext, estate: Estate): Promise<void> {
@@ -221,10 +220,7 @@ async function run(context: DrillContext, estate: Estate): Promise<void> {
     files.set("first key", await sealing.sealForOwner("first key"));
     await deployFirst(estate, sealing.owner);
   });
-  const controller = new SealingController(
-    context.stage.lab,
-    await renderChart(await deployedValues(sealing)),
-  );
+  const controller = new SealingController(context.stage.lab, await chartObjects(sealing));
   try {
     const first = { estate, context, controller, sealing };
     await context.step("secrets open, change, and wait for a controller that is off", () =>

@@ -6,10 +6,10 @@ import { objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { outputOf } from "../../../config/base/processes";
 import { objectsJob, objectsSuffix } from "../../../config/model/backups/objects";
 import { backupNamespace } from "../../../config/model/backups/server";
+import { adminKubeconfigOf } from "../../grounds/cluster/cluster";
 import { type Estate, fieldOf, objectsOf } from "../../grounds/cluster/estate";
 import { tokenOf } from "../../harness/controller";
 import { type Owner, stack } from "../../harness/owner";
-import { adminKubeconfigOf } from "./controller";
 
 /** Runs the script of the CronJob that saves the objects of tenants, with its account. No simulated pod does. */
 export async function backUpObjects({ context, bucket }: Estate, owner: Owner): Promise<void> {

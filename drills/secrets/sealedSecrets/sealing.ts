@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { conditionOf, qualifiedName } from "../../../cli/stack/cluster/objects";
+import { passphraseFile } from "../../../cli/stack/passphrase";
 import { textAt } from "../../../config/base/json";
 import { fieldOf, objectsOf } from "../../grounds/cluster/estate";
 import type { DrillContext } from "../../harness/drill";
@@ -21,7 +22,7 @@ export class Sealing {
 
   /** Plain Pulumi would ask for the passphrase. */
   public attempt(commands: string, values: Variables = {}, input?: string): Promise<Typed> {
-    const PULUMI_CONFIG_PASSPHRASE_FILE = this.#path(`keys/${stack}.passphrase`);
+    const PULUMI_CONFIG_PASSPHRASE_FILE = passphraseFile(this.owner.project, stack);
     return this.owner.shell(
       commands,
       { STACK: stack, PULUMI_CONFIG_PASSPHRASE_FILE, ...values },

@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { namespaceOf } from "../../../cli/stack/cluster/objects";
+import { passphraseFile } from "../../../cli/stack/passphrase";
 import { secretFilesSource } from "../../../components/apps/secretFiles";
 import { vaultNamespace } from "../../../components/vault/names";
 import { deployFirst, type Estate, initStack, objectsOf } from "../../grounds/cluster/estate";
@@ -27,7 +28,7 @@ const otherPod = {
 export async function removeDriver(estate: Estate): Promise<void> {
   const { context } = estate;
   const owner = estate.newLaptop();
-  const PULUMI_CONFIG_PASSPHRASE_FILE = path.join(owner.project, `keys/${stack}.passphrase`);
+  const PULUMI_CONFIG_PASSPHRASE_FILE = passphraseFile(owner.project, stack);
   const type = (commands: string, input?: string): Promise<Typed> =>
     owner.shell(commands, { PULUMI_CONFIG_PASSPHRASE_FILE }, input);
   const deploy = (): Promise<Typed> => owner.hybrid(up(true));

@@ -1,7 +1,9 @@
 import { cpSync } from "node:fs";
 import path from "node:path";
-import { type Json, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { passphraseFile } from "../../../cli/stack/passphrase";
+import type { Json } from "../../../config/base/json";
 import { root } from "../../../config/base/root";
+import { deployedValues } from "../../../drills/harness/charts";
 import type { DrillContext } from "../../../drills/harness/drill";
 import type { Owner, Typed } from "../../../drills/harness/owner";
 import { blocksOf } from "../../../drills/harness/runbooks/page";
@@ -28,7 +30,7 @@ export class OwnerShell {
     const { project } = this.owner;
     const variables = {
       // Plain Pulumi would ask for it.
-      PULUMI_CONFIG_PASSPHRASE_FILE: path.join(project, "keys", `${this.stack}.passphrase`),
+      PULUMI_CONFIG_PASSPHRASE_FILE: passphraseFile(project, this.stack),
       // The clusters of the drill have the same address, and other kinds.
       KUBECACHEDIR: `${project}-kubectl`,
     };
@@ -89,10 +91,7 @@ export class OwnerShell {
 
   /** Of Gatekeeper's release in the state. */
   public async deployedValues(): Promise<Json> {
-    const state = JSON.parse(await this.type(`pulumi stack export --stack ${this.stack}`)) as Json;
-    const release = objectsAt(state, "deployment", "resources").find(
-      (resource) => textAt(resource, "inputs", "chart") === gatekeeper.chart,
-    );
-    return valueAt(release, "inputs", "values") ?? null;
+    const state = await this.type(`pulumi stack export --stack ${this.stack}`);
+    return deployedValues(state, gatekeeper.chart);
   }
 }

@@ -1,6 +1,5 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { parseAllDocuments } from "yaml";
 import { defaultVersions } from "../../../catalog/images";
 import { isDeleted, nameOf } from "../../../cli/stack/cluster/objects";
 import {
@@ -11,34 +10,22 @@ import {
   textAt,
   valueAt,
 } from "../../../config/base/json";
-import { outputOf } from "../../../config/base/processes";
 import { root } from "../../../config/base/root";
+import { adminKubeconfigOf } from "../../../drills/grounds/cluster/cluster";
 import { programOf } from "../../../drills/grounds/daemons/prerequisites";
+import { renderChart } from "../../../drills/harness/charts";
 import type { Stoppable } from "../../../drills/harness/confinedProcess";
 import { startController } from "../../../drills/harness/controller";
 import type { DrillContext } from "../../../drills/harness/drill";
 import { ApiClient } from "../../../lab/kubernetes/apiClient";
 import { type ApiObject, referenceTo } from "../../../lab/kubernetes/apiObject";
-import { supervisorStatus } from "../../../lab/supervisor/control";
 import { gatekeeper } from "../chart";
 
-const { release, namespace } = gatekeeper;
+const { namespace } = gatekeeper;
 const webhookPort = 8443;
 const firstHealthPort = 9090;
 
 export const chartDirectory: string = path.join(root, ".tools", "charts", "gatekeeper");
-
-async function renderChart(values: Json): Promise<readonly ApiObject[]> {
-  const flags = ["--namespace", namespace, "--kube-version", defaultVersions.kubernetes];
-  const text = await outputOf(
-    programOf("helm"),
-    ["template", release, chartDirectory, ...flags, "--include-crds", "--values", "-"],
-    { input: JSON.stringify(values) },
-  );
-  return parseAllDocuments(text).flatMap(
-    (document) => (document.toJSON() as ApiObject | null) ?? [],
-  );
-}
 
 /** Leads the API server to a process at an address. */
 function leadingTo(address: string, object: ApiObject): ApiObject {
@@ -71,7 +58,8 @@ export class RealGatekeeper {
   /** As `helm upgrade --install`. @param values of the program's release */
   public async install(values: Json): Promise<void> {
     await this.stop();
-    this.objects = await renderChart(values);
+    const flags = ["--kube-version", defaultVersions.kubernetes, "--include-crds"];
+    this.objects = await renderChart(gatekeeper, chartDirectory, values, ...flags);
     await this.#withClient(async (client) => {
       for (const object of this.objects.filter(({ kind }) => !modelledKinds.includes(kind)))
         await client.apply(leadingTo(this.#address, object), { manager: "helm", takesOver: true });
@@ -128,7 +116,7 @@ export class RealGatekeeper {
   }
 
   #kubeconfig(): string {
-    return readFileSync(supervisorStatus(this.#directory)?.adminKubeconfig ?? "", "utf8");
+    return adminKubeconfigOf(this.context.stage.lab);
   }
 
   #withClient<T>(work: (client: ApiClient) => Promise<T>): Promise<T> {

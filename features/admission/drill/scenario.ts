@@ -9,7 +9,7 @@ import {
   deployFirst,
   type Estate,
   initStack,
-  proxmoxToken,
+  restoreAtNewHome,
   withEstate,
 } from "../../../drills/grounds/cluster/estate";
 import { up } from "../../../drills/grounds/cluster/home";
@@ -157,10 +157,7 @@ async function restore(scenario: Scenario): Promise<void> {
   const { context, estate, real, shell } = scenario;
   await real.stop();
   burnHome(estate);
-  const newHome = ["--lost", "home", "--proxmox", estate.vendors.proxmox, "--proxmox-insecure"];
-  const variables = { PROXMOX_VE_API_TOKEN: proxmoxToken(1) };
-  const args = ["restore", estate.sheet, ...newHome, "--yes"];
-  requireEnd(context, await shell.owner.hybrid(args, { variables }), 0, `${stack}: restored`);
+  requireEnd(context, await restoreAtNewHome(estate, shell.owner), 0, `${stack}: restored`);
   await installDeployed(scenario);
   await followManual(scenario);
   await checkDefault(scenario, "warned");

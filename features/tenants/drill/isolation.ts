@@ -8,7 +8,8 @@ import type { ApiClient } from "../../../lab/kubernetes/apiClient";
 import { type ApiObject, referenceTo } from "../../../lab/kubernetes/apiObject";
 import { agentName } from "../agent";
 import { accepted, claim, namespace, object, pod, refused, route } from "./cases";
-import { alice, bob, guideExample, objectsIn, type Stage } from "./stage";
+import { objectsInYaml } from "../../../drills/harness/charts";
+import { alice, bob, guideExample, type Stage } from "./stage";
 
 type Context = DrillContext<Stage>;
 
@@ -95,7 +96,7 @@ async function webService(context: Context, client: ApiClient): Promise<void> {
   const text = guideExample()
     .replace("${IMAGE}", "registry.example.org/web:1.0.0")
     .replace("${PULL_SECRET}", "registry-7");
-  for (const one of objectsIn(text)) await client.apply(one, { manager, namespace });
+  for (const object of objectsInYaml(text)) await client.apply(object, { manager, namespace });
   const web = referenceTo(object("apps/v1 Deployment", {}, "web"));
   await becomesReady(context, "web");
   const [first = pod()] = await client.list("v1", "Pod", { namespace, labelSelector: "app=web" });

@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { parse, parseAllDocuments, stringify } from "yaml";
+import { parse, stringify } from "yaml";
 import { accessOfText } from "../../../components/kubernetes/clusterAccess";
 import { Connection } from "../../../components/kubernetes/connection";
 import { fieldManager } from "../../../components/kubernetes/objectAnnotations";
@@ -15,6 +15,7 @@ import { parseSettings } from "../../../config/stackSettings";
 import { newSecrets } from "../../../drills/grounds/controlPlane/newSecrets";
 import { kubeconfig } from "../../../lab/controlPlane/pki";
 import { waitFor } from "../../../drills/grounds/daemons/command";
+import { objectsInYaml } from "../../../drills/harness/charts";
 import { ApiClient } from "../../../lab/kubernetes/apiClient";
 import { type ApiObject, referenceTo } from "../../../lab/kubernetes/apiObject";
 import { ciliumDefinitions } from "../../../lab/kubernetes/definitions/cilium";
@@ -39,9 +40,6 @@ export const alice = {
 export const bob = { name: "bob", memoryGiB: 1, site: "vps", hostnames: ["bob.example.org"] };
 
 /** The YAML documents of a text. */
-export const objectsIn = (text: string): readonly ApiObject[] =>
-  parseAllDocuments(text).flatMap((one) => (one.toJSON() as ApiObject | null) ?? []);
-
 /** The web service of the tenant's page, with its placeholders. */
 export const guideExample = (): string =>
   /^```yaml\n(# deploy\/web.yaml\n[^]*?)^```$/m.exec(
@@ -49,7 +47,7 @@ export const guideExample = (): string =>
   )?.[1] ?? "";
 
 const gatewayDefinition = (plural: string): readonly ApiObject[] =>
-  objectsIn(
+  objectsInYaml(
     readFileSync(
       path.join(root, gatewayApiChart(), "templates", `gateway.networking.k8s.io_${plural}.yaml`),
       "utf8",
