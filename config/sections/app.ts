@@ -221,7 +221,7 @@ const entry = z.strictObject({
     .enum(["external"])
     .optional()
     .describe(
-      "`external` leaves its pods to Git or Helm (docs/applications/apps.md#pods-from-git-or-helm). Default: `hybrid` runs `image`.",
+      "`external` leaves its pods to Git or Helm (docs/applications/external-workloads.md). Default: `hybrid` runs `image`.",
     ),
   selector: labels
     .optional()
@@ -344,7 +344,7 @@ const entry = z.strictObject({
     .record(directoryPath, z.string().min(1))
     .optional()
     .describe(
-      "For a file or directory in `volumes`, a shell script that writes a consistent copy to `$COPY`. It runs in the application's image before each backup, with the variables that it names, and a restore puts the copy in place. MariaDB, MySQL and PostgreSQL need none (docs/applications/apps.md#databases-on-volumes).",
+      "For a file or directory in `volumes`, a shell script that writes a consistent copy to `$COPY`. It runs in the application's image before each backup, with the variables that it names, and a restore puts the copy in place. MariaDB, MySQL and PostgreSQL need none (docs/applications/volume-databases.md).",
     ),
   copyDatabases: z
     .boolean()

@@ -490,7 +490,7 @@ const rules = {
   "apps[].image": inPlace,
   "apps[].workloads": {
     ...inPlace,
-    note: "`external` deletes the pods that `hybrid` runs. Volumes, database and secrets stay. The way back has steps (docs/applications/apps.md#return-to-pods-of-the-program).",
+    note: "`external` deletes the pods that `hybrid` runs. Volumes, database and secrets stay. The way back has steps (docs/applications/external-workloads.md#return-to-an-image).",
   },
   "apps[].selector": inPlace,
   "apps[].site": {

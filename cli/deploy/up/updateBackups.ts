@@ -138,7 +138,7 @@ export function updateNotes(context: UpContext, plan: Plan): readonly string[] {
       .filter((name) => hasUnsavedDatabase(settings, name))
       .map(
         (name) =>
-          `warning: a new version can migrate data, and the database server in ${name} has no backup, so there is no way back. Fix: save a dump first (docs/applications/apps.md#a-database-outside-its-volume)`,
+          `warning: a new version can migrate data, and the database server in ${name} has no backup, so there is no way back. Fix: save a dump first (docs/applications/volume-databases.md#a-database-outside-its-volume)`,
       ),
     ...(saved.length > 0 ? [`Backed up before the new version starts: ${saved.join(", ")}`] : []),
     ...(lacking.length > 0

@@ -17,7 +17,7 @@ import { seemsToUseSqlite, sqlitePatterns } from "../../model/images/sqliteUsers
 
 type Finding = readonly [key: string, cause: string, edit: string];
 
-const scriptFix = "add a script to 'backupCopies' (docs/applications/apps.md#databases-on-volumes)";
+const scriptFix = "add a script to 'backupCopies' (docs/applications/volume-databases.md)";
 
 /** Redis replaces its snapshot in one step, but not the several files of `appendonly`. */
 export const isOtherServer = (container: AppContainer): boolean =>

@@ -55,7 +55,7 @@ function dataOutsideVolume(path: string, container: AppContainer, app: App): rea
   const place = lostPlaceOf(app, container);
   if (place === undefined) return [];
   const message = `expected the database of '${app.name}' on a volume, got ${place.directory}, which is empty in each new container and has no backup`;
-  const text = `if it is deployed, save a dump now, because its next restart loses the data (docs/applications/apps.md#a-database-outside-its-volume). Then ${editForData(container, app, place)} at hybrid:${path}, deploy, and load the dump`;
+  const text = `if it is deployed, save a dump now, because its next restart loses the data (docs/applications/volume-databases.md#a-database-outside-its-volume). Then ${editForData(container, app, place)} at hybrid:${path}, deploy, and load the dump`;
   const key = container.mounts ? keyIn(container, "mounts") : "volumes";
   return [{ path: `${path}.${key}`, message, ...fixOf({ kind: "text", text }), isWarning: true }];
 }

@@ -211,7 +211,7 @@ export const takeoverProblems = (
       path: `${path}.workloads`,
       message: `expected "external", got none; the namespace of '${name}' can have pods and claims from Git or Helm`,
       ...editFix(
-        "keep 'workloads: external', or follow docs/applications/apps.md#return-to-pods-of-the-program",
+        "keep 'workloads: external', or follow docs/applications/external-workloads.md#return-to-an-image",
       ),
     }));
 
