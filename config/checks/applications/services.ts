@@ -1,7 +1,7 @@
 import { registry } from "../../../catalog/registry";
 import { sharedDirectoriesOf } from "../../model/apps/shares";
 import { volumeOf } from "../../model/backups/volumeOf";
-import { editFix } from "../../problems/fix";
+import { editFix, entryEditFix } from "../../problems/fix";
 import { type Problem, formatValue } from "../../problems/problem";
 import { completeAppsOf } from "../common/appEntries";
 import { type Check, runsWorkloadsAtHome } from "../common/check";
@@ -21,7 +21,7 @@ export const appServices: Check = (settings) => {
     const { site, port, volumes, shared = {}, replacedVolumes = [] } = resolved;
     if (app.use === "registry" && path !== firstRegistry?.path) {
       const message = "expected one registry, got a second one; both need the same node ports";
-      refuse("use", message, `remove the entry ${at}`);
+      problems.push({ path: `${path}.use`, message, ...entryEditFix(`remove the entry ${at}`) });
     }
     if (app.use === "registry" && port !== registry.port) {
       const message = `expected ${registry.port}, the only port with a login, got ${formatValue(port)}`;

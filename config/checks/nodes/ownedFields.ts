@@ -1,5 +1,5 @@
 import { ownedFieldFix, patchedFields, pathOfField } from "../../model/nodes/ownedFields";
-import { editFix } from "../../problems/fix";
+import { editFix, entryEditFix } from "../../problems/fix";
 import type { Check } from "../common/check";
 import { undeployable } from "../common/tolerance";
 
@@ -10,10 +10,15 @@ import { undeployable } from "../common/tolerance";
 export const ownedPatchFields: Check = (settings) => {
   const fields = patchedFields(settings);
   if (fields.every(({ rule }) => rule !== undefined)) return [];
-  return fields.map((patched) => ({
-    path: pathOfField(patched),
-    message: `${[patched.field, "is refused", patched.when ?? []].flat().join(" ")}, got it for ${patched.nodes.join(", ")} (docs/operate/talos.md#fields-that-the-stack-file-owns)`,
-    ...editFix(ownedFieldFix(patched)),
-    deployedAs: undeployable,
-  }));
+  return fields.map((patched) => {
+    const path = pathOfField(patched);
+    const removesPatch = path === patched.path;
+    const edit = ownedFieldFix(patched);
+    return {
+      path,
+      message: `${[patched.field, "is refused", patched.when ?? []].flat().join(" ")}, got it for ${patched.nodes.join(", ")} (docs/operate/talos.md#fields-that-the-stack-file-owns)`,
+      ...(removesPatch ? entryEditFix(edit) : editFix(edit)),
+      deployedAs: undeployable,
+    };
+  });
 };

@@ -210,6 +210,24 @@ describe("a fix that names a later entry of a list", () => {
     expect(parse({ use: "openbao" })).not.toThrow("pulumi config set");
   });
 
+  it("is an edit if another fix removes a second registry", () => {
+    const registries = ["images", "more"].map((name) => ({ use: "registry", name }));
+    const sections = ofStack({ apps: [...registries, wiki] });
+    expect(() => parseSettings(sections, "mine")).toThrow("remove the entry at hybrid:apps[1]");
+    expect(() => parseSettings(sections, "mine")).not.toThrow("pulumi config set");
+  });
+
+  it("is an edit if another fix removes a whole patch", () => {
+    const all = [
+      { apiVersion: "v1alpha1", kind: "Layer2VIPConfig", name: "192.168.1.9", link: "eth0" },
+      { machine: { network: { hostname: "mine" } } },
+      { cluster: { externalCloudProvider: { enabled: true } } },
+    ];
+    const sections = ofStack({ talosPatches: { all } });
+    expect(() => parseSettings(sections, "mine")).toThrow("remove hybrid:talosPatches.all[0],");
+    expect(() => parseSettings(sections, "mine")).not.toThrow("pulumi config rm");
+  });
+
   it("is a command if all entries stay", () => {
     expect(parse({ use: "nothing-like-it" })).toThrow("pulumi config set");
   });
