@@ -11,7 +11,7 @@ import { deployedResources } from "../../config/base/pulumi/stackState";
 import { nameOfUrn } from "../../config/base/pulumi/urn";
 import { valueAt } from "../../config/base/values";
 import { patchesOf } from "../../config/deployed/state/nodes";
-import { placedPatchesFor } from "../../config/model/nodes/placedPatches";
+import { placedPatchesFor } from "../../config/model/nodes/patches";
 import { keyName } from "../../config/problems/wording";
 import type { NodeSettings, Settings } from "../../config/sections/settings";
 import { replacement, type Touched, touchedByValues } from "./compare";

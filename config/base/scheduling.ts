@@ -1,5 +1,6 @@
 import { type Json, objectAt, objectsAt, textAt } from "./json";
-import { elementReaders, isRecord, valueAt } from "./values";
+import { listAt } from "./lists";
+import { isRecord, valueAt } from "./values";
 
 /* On which nodes the selectors and tolerations of a pod allow it. */
 
@@ -29,9 +30,6 @@ export const schedulerView = (node: Json): Required<SchedulerNode> => ({
     }))
     .filter(({ effect }) => effect !== "PreferNoSchedule"),
 });
-
-const listAt = (value: unknown, ...path: readonly string[]): readonly unknown[] =>
-  elementReaders(valueAt(value, ...path)).map((read) => read());
 
 /** Whether a node's labels meet one requirement of a node selector term. */
 export function meets(labels: Readonly<Record<string, string>>, requirement: unknown): boolean {

@@ -10,7 +10,7 @@ export async function withTemporaryFolder<T>(
 ): Promise<T> {
   const folder = mkdtempSync(path.join(parent, `hybrid-${name}-`));
   const remove = (): void => {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
   };
   process.once("exit", remove);
   try {

@@ -1,3 +1,4 @@
+import { placedPatches } from "../../config/model/nodes/patches";
 import { removalFix, settingFix } from "../../config/problems/fix";
 import { formatValue, type Problem } from "../../config/problems/problem";
 import type { CoreSettings } from "../../config/sections/settings";
@@ -11,20 +12,18 @@ type Core = ValidParts<CoreSettings>;
 /** With the first, no API server starts. The others would mix the settings of two providers. */
 const conflictingFlags = ["authentication-config", "oidc-issuer-url", "oidc-client-id"];
 
-const flagProblems = ({ talosPatches = {} }: Core): readonly Problem[] =>
-  Object.entries(talosPatches).flatMap(([target, patches = []]) =>
-    patches.flatMap((patch, index) => {
-      const flag = conflictingFlags.find(
-        (name) => valueAt(patch, "cluster", "apiServer", "extraArgs", name) !== undefined,
-      );
-      if (flag === undefined) return [];
-      return {
-        path: `talosPatches.${target}[${String(index)}]`,
-        message: `sets the flag ${flag} of the API servers, which conflicts with hybrid:login`,
-        ...settingFix("login.kubectl.enabled", false),
-      };
-    }),
-  );
+const flagProblems = ({ talosPatches }: Core): readonly Problem[] =>
+  placedPatches(talosPatches).flatMap(({ patch, path }) => {
+    const flag = conflictingFlags.find(
+      (name) => valueAt(patch, "cluster", "apiServer", "extraArgs", name) !== undefined,
+    );
+    if (flag === undefined) return [];
+    return {
+      path,
+      message: `sets the flag ${flag} of the API servers, which conflicts with hybrid:login`,
+      ...settingFix("login.kubectl.enabled", false),
+    };
+  });
 
 function roleProblems({ kubectl }: Own, { apps = [] }: Core): readonly Problem[] {
   const names = apps.flatMap((app) => app?.name ?? app?.use ?? []);

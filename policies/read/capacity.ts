@@ -5,7 +5,7 @@ import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { type ServerType, serverTypes } from "../../config/sections/values/serverTypes";
 import { valueAt } from "../../config/base/values";
 import { currentStack } from "../engine/currentStack";
-import { listAt } from "./lists";
+import { listAt } from "../../config/base/lists";
 
 /** The effective request of a pod for one resource. A limit is the default of its request. */
 export function podRequest(podSpec: unknown, resource: string): number {

@@ -1,7 +1,7 @@
 // @lazyImports
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { allocatable } from "./capacity";
-import { listAt } from "./lists";
+import { listAt } from "../../config/base/lists";
 import { type MachineDocument, machineDocuments, ofKind, settingAt } from "./machineDocuments";
 import type { SchedulerNode, Taint } from "../../config/base/scheduling";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";

@@ -2,7 +2,7 @@ import { sum } from "../../config/base/sum";
 import { binarySuffixes } from "../../config/base/quantity";
 import { textOrEmpty, valueAt } from "../../config/base/values";
 import { podRequest } from "./capacity";
-import { listAt } from "./lists";
+import { listAt } from "../../config/base/lists";
 import type { ProgramNode } from "./placement";
 import { containersOf, type PodGroup } from "./podGroups";
 import { antiAffinityTerms, isKeptApart, termSelects } from "./podSelectors";

@@ -3,7 +3,7 @@ import { instanceTypeKey, instanceTypes } from "../../config/model/nodes/labels"
 import { valueAt } from "../../config/base/values";
 import { isOfHybrid } from "./ancestry";
 import { objectsOf } from "./kubernetesObjects";
-import { listAt } from "./lists";
+import { listAt } from "../../config/base/lists";
 import {
   eligibleNodes,
   type ProgramNode,

@@ -1,6 +1,6 @@
 import { toStrings, valueAt } from "../../config/base/values";
 import { known } from "../engine/unknown";
-import { listAt } from "./lists";
+import { listAt } from "../../config/base/lists";
 import { hostLabel, meets, required } from "./placement";
 import type { Workload } from "./workloadTypes";
 

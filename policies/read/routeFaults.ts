@@ -6,7 +6,7 @@ import { formatJson, valueAt } from "../../config/base/values";
 import type { Report } from "../engine/rule";
 import { collectUnknowns } from "../engine/unknown";
 import { eachObject } from "./kubernetesObjects";
-import { listAt } from "./lists";
+import { listAt } from "../../config/base/lists";
 
 /* All HTTPS host names share one route table, which Envoy loads or rejects as a whole. */
 

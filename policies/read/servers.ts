@@ -3,7 +3,7 @@ import { servers } from "../../catalog/servers";
 import { textOrEmpty, toStrings, valueAt } from "../../config/base/values";
 import { isOfPlatform } from "./ancestry";
 import { repositoryOf } from "./images";
-import { listAt } from "./lists";
+import { listAt } from "../../config/base/lists";
 import type { Workload } from "./workloadTypes";
 
 /** The container that kubectl selects. The others are sidecars. */

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import {
@@ -9,6 +9,7 @@ import {
   type SyncOptions,
   type SyncResult,
 } from "../processes";
+import { withTemporaryFolder } from "../temporaryFolder";
 import { withCheckpointsFor } from "./checkpoints";
 
 interface OnStack {
@@ -40,22 +41,13 @@ export const pulumiEnvironment = (env = process.env): NodeJS.ProcessEnv => ({
  * Gives a program a temporary directory that ends with it. The Kubernetes plugin writes the administrator's kubeconfig
  * there, and never deletes it.
  */
-export async function withPrivateTmpdir<T>(
+export function withPrivateTmpdir<T>(
   env: NodeJS.ProcessEnv,
   work: (env: NodeJS.ProcessEnv) => Promise<T>,
 ): Promise<T> {
   const { TMPDIR: parent = "" } = env;
-  const TMPDIR = mkdtempSync(path.resolve(existsSync(parent) ? parent : tmpdir(), "hybrid-run-"));
-  const remove = (): void => {
-    rmSync(TMPDIR, { recursive: true, force: true, maxRetries: 3 });
-  };
-  process.on("exit", remove);
-  try {
-    return await work({ ...env, TMPDIR });
-  } finally {
-    process.off("exit", remove);
-    remove();
-  }
+  const directory = path.resolve(existsSync(parent) ? parent : tmpdir());
+  return withTemporaryFolder("run", (TMPDIR) => work({ ...env, TMPDIR }), directory);
 }
 
 /** Runs a Pulumi command, such as `["cancel", "--yes"]`, whatever its exit code. */

@@ -43,10 +43,10 @@ const reasonIn = (reasons: Limits["files"], text: string): string | undefined =>
   Object.entries(reasons ?? {}).find(([pattern]) => matches(text, pattern))?.[1];
 
 /** Whether a text at any depth of a value contains a part. */
-function mentions(value: unknown, part: string): boolean {
+function containsText(value: unknown, part: string): boolean {
   if (typeof value === "string") return value.includes(part);
   if (typeof value !== "object" || value === null) return false;
-  return Object.values(value).some((below) => mentions(below, part));
+  return Object.values(value).some((below) => containsText(below, part));
 }
 
 const survivesRestart = (app: App, directory: string): boolean =>
@@ -60,7 +60,7 @@ const namedDataDirectories = ({ app, facts, limits }: Subject): readonly string[
 
 /** The entry's own steps call its default port, also if the owner sets `port`. */
 function requiredPort({ app, defaults }: Subject): unknown {
-  const callsDefaultPort = mentions(defaults, `127.0.0.1:${Number(defaults["port"])}`);
+  const callsDefaultPort = containsText(defaults, `127.0.0.1:${Number(defaults["port"])}`);
   return callsDefaultPort ? defaults["port"] : app.port;
 }
 

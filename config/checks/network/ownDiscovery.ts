@@ -1,6 +1,7 @@
 import { textOrEmpty, valueAt } from "../../base/values";
 import { gatewayNames } from "../../model/cluster/hostnames";
-import { placedPatchesFor } from "../../model/nodes/placedPatches";
+import { covers } from "../../model/network/gatewayListeners";
+import { placedPatchesFor } from "../../model/nodes/patches";
 import { hasSite } from "../../model/nodes/topology";
 import { changesFix } from "../../problems/fix";
 import { formatValue, type Problem } from "../../problems/problem";
@@ -27,9 +28,8 @@ export const ownDiscovery: Check = (settings) => {
     const url = textOrEmpty(value);
     const host = URL.parse(url)?.hostname.replace(/\.$/, "");
     if (host === undefined) return [];
-    const isServed = (name: string): boolean =>
-      name === host || (name.startsWith("*.") && host.endsWith(name.slice(1)));
-    if (!gatewayNames(settings as Parameters<typeof gatewayNames>[0]).some(isServed)) return [];
+    const names = gatewayNames(settings as Parameters<typeof gatewayNames>[0]);
+    if (!names.some((name) => covers(name, host))) return [];
     return [
       {
         path,

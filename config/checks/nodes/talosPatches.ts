@@ -1,6 +1,7 @@
 import { editFix, entryEditFix, removalFix } from "../../problems/fix";
 import { type Json, textAt } from "../../base/json";
 import { isTypoOf, nearest } from "../../base/nearest";
+import { placedPatches } from "../../model/nodes/patches";
 import { formatValue, type Problem } from "../../problems/problem";
 import { pluginKinds, pluginLibrary } from "../../model/nodes/talosLibrary";
 import { type Check, nodesOf, type PartialSettings } from "../common/check";
@@ -59,16 +60,12 @@ function otherKeys(patch: Readonly<Record<string, unknown>>, path: string): Prob
   return { path, message, ...editFix(edit) };
 }
 
-function invalidPatches({ talosPatches = {} }: PartialSettings): readonly Problem[] {
-  return Object.entries(talosPatches).flatMap(([target, patches = []]) =>
-    patches.flatMap((patch, index) => {
-      if (patch === undefined) return [];
-      const path = `talosPatches.${target}[${String(index)}]`;
-      if (isPatch(patch))
-        return [unknownKind, newerKeys, relativeSize].flatMap((check) => check(patch, path));
-      return otherKeys(patch, path);
-    }),
-  );
+function invalidPatches({ talosPatches }: PartialSettings): readonly Problem[] {
+  return placedPatches(talosPatches).flatMap(({ patch, path }) => {
+    if (patch === undefined) return [];
+    if (!isPatch(patch)) return otherKeys(patch, path);
+    return [unknownKind, newerKeys, relativeSize].flatMap((check) => check(patch, path));
+  });
 }
 
 /** Rejects invalid patches of the Talos machine config, and patches for unknown nodes. */

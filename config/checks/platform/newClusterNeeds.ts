@@ -2,6 +2,7 @@ import { charts } from "../../../catalog";
 import { mergeValues } from "../../../catalog/values";
 import { isRecord, textOrEmpty, valueAt } from "../../base/values";
 import { installedParts } from "../../model/cluster/installedParts";
+import { placedPatches } from "../../model/nodes/patches";
 import { removalFix } from "../../problems/fix";
 import type { Problem } from "../../problems/problem";
 import type { Check, PartialSettings } from "../common/check";
@@ -17,29 +18,45 @@ interface Need {
 
 type Reader = (path: string) => unknown;
 
-const monitors = "the CRDs of Prometheus";
+/** A ServiceMonitor or a PodMonitor of a chart. */
+interface Monitor {
+  /** The path of its switch. */
+  readonly path: string;
+  /** The chart ignores it without these switches, which are off by default. */
+  readonly needs?: readonly string[];
+  /** The chart ignores it without this switch, which is on by default. */
+  readonly unlessOff?: string;
+}
 
-const ofVault = [
-  "serverTelemetry.serviceMonitor.enabled",
-  "global.serverTelemetry.prometheusOperator",
+const ofVault: readonly Monitor[] = [
+  { path: "serverTelemetry.serviceMonitor.enabled" },
+  { path: "global.serverTelemetry.prometheusOperator" },
 ];
 
-/** The switch of a monitor, and the switches without which the chart ignores it. Those that are on by default begin with `?`. */
-const monitorSwitches: Readonly<Record<string, readonly string[]>> = {
+const monitorsByChart: Readonly<Record<string, readonly Monitor[]>> = {
   cilium: [
-    "prometheus.serviceMonitor.enabled prometheus.enabled",
-    "operator.prometheus.serviceMonitor.enabled ?operator.prometheus.enabled",
-    "envoy.prometheus.serviceMonitor.enabled ?envoy.prometheus.enabled",
-    "hubble.metrics.serviceMonitor.enabled hubble.enabled hubble.metrics.enabled",
-    "hubble.relay.prometheus.serviceMonitor.enabled hubble.enabled hubble.relay.enabled hubble.relay.prometheus.enabled",
+    { path: "prometheus.serviceMonitor.enabled", needs: ["prometheus.enabled"] },
+    {
+      path: "operator.prometheus.serviceMonitor.enabled",
+      unlessOff: "operator.prometheus.enabled",
+    },
+    { path: "envoy.prometheus.serviceMonitor.enabled", unlessOff: "envoy.prometheus.enabled" },
+    {
+      path: "hubble.metrics.serviceMonitor.enabled",
+      needs: ["hubble.enabled", "hubble.metrics.enabled"],
+    },
+    {
+      path: "hubble.relay.prometheus.serviceMonitor.enabled",
+      needs: ["hubble.enabled", "hubble.relay.enabled", "hubble.relay.prometheus.enabled"],
+    },
   ],
   "cert-manager": [
-    "prometheus.servicemonitor.enabled ?prometheus.enabled",
-    "prometheus.podmonitor.enabled ?prometheus.enabled",
+    { path: "prometheus.servicemonitor.enabled", unlessOff: "prometheus.enabled" },
+    { path: "prometheus.podmonitor.enabled", unlessOff: "prometheus.enabled" },
   ],
-  "external-dns": ["serviceMonitor.enabled"],
-  "sealed-secrets": ["metrics.serviceMonitor.enabled"],
-  "hcloud-csi": ["metrics.serviceMonitor.enabled metrics.enabled"],
+  "external-dns": [{ path: "serviceMonitor.enabled" }],
+  "sealed-secrets": [{ path: "metrics.serviceMonitor.enabled" }],
+  "hcloud-csi": [{ path: "metrics.serviceMonitor.enabled", needs: ["metrics.enabled"] }],
   openbao: ofVault,
   vault: ofVault,
 };
@@ -47,13 +64,15 @@ const monitorSwitches: Readonly<Record<string, readonly string[]>> = {
 /** As in a template, an empty list is false. */
 const isTrue = (value: unknown): boolean => Boolean(value) && [value].flat().length > 0;
 
+function isCreated({ path, needs = [], unlessOff }: Monitor, read: Reader): boolean {
+  if (unlessOff !== undefined && read(unlessOff) === false) return false;
+  return [path, ...needs].every((key) => isTrue(read(key)));
+}
+
 const monitorNeeds = (chart: string, read: Reader): readonly Need[] =>
-  (monitorSwitches[chart] ?? []).flatMap((line) => {
-    const [path = "", ...others] = line.split(" ");
-    const isOn = (key: string): boolean =>
-      key.startsWith("?") ? read(key.slice(1)) !== false : isTrue(read(key));
-    return [path, ...others].every(isOn) ? [{ path, lacked: monitors }] : [];
-  });
+  (monitorsByChart[chart] ?? [])
+    .filter((monitor) => isCreated(monitor, read))
+    .map(({ path }) => ({ path, lacked: "the CRDs of Prometheus" }));
 
 function ciliumNeeds(read: Reader): readonly Need[] {
   const method = "hubble.tls.auto.method";
@@ -105,21 +124,16 @@ const patchSwitches = {
     "an approver of the kubelets' certificates, without which no command runs in a pod",
 };
 
-const patchesIn = ({ talosPatches = {} }: PartialSettings) =>
-  Object.entries(talosPatches).flatMap(([target, patches = []]) =>
-    patches.map((patch, index) => ({ patch, at: `talosPatches.${target}[${index}]` })),
-  );
-
 const patchNeeds = (settings: PartialSettings): readonly Need[] =>
-  patchesIn(settings).flatMap(({ patch, at }) =>
+  placedPatches(settings.talosPatches).flatMap(({ patch, path }) =>
     Object.entries(patchSwitches)
       .filter(([field]) => String(valueAt(patch, ...field.split("."))) === "true")
-      .map(([field, lacked]) => ({ path: `${at}.${field}`, lacked })),
+      .map(([field, lacked]) => ({ path: `${path}.${field}`, lacked })),
   );
 
 /** Talos applies these before the first chart, so they can bring what is needed. */
 const hasOwnManifests = (settings: PartialSettings): boolean =>
-  patchesIn(settings).some(({ patch }) =>
+  placedPatches(settings.talosPatches).some(({ patch }) =>
     [["extraManifests"], ["inlineManifests"], ["externalCloudProvider", "manifests"]].some((path) =>
       isTrue(valueAt(patch, "cluster", ...path)),
     ),

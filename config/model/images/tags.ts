@@ -50,7 +50,7 @@ export const compareTexts = (left: string, right: string): number =>
 /** A tag with the number of its build never moves: `25.12-ls237` is `25.12.0`. */
 export const isOneBuild = ({ build = "" }: Release): boolean => /-(ls|r)\d/.test(build);
 
-/** Negative if `one` is older. `1.27` stands for each `1.27.x`, so it equals them. */
+/** Negative if `left` is older. `1.27` stands for each `1.27.x`, so it equals them. */
 export function compareReleases(left: Release, right: Release): number {
   const missing = isOneBuild(left) && isOneBuild(right) ? 0 : Number.NaN;
   for (let index = 0; index < Math.max(left.numbers.length, right.numbers.length); index += 1) {

@@ -30,7 +30,7 @@ export function destinationRules(destinations: readonly Destination[]) {
   const peers = (some: readonly Destination[]) => {
     const toCIDR = some.filter(isNetwork).map(({ host }) => host);
     const toFQDNs = some
-      .filter((host) => !isNetwork(host))
+      .filter((destination) => !isNetwork(destination))
       .map(({ host }) => ({ matchName: host }));
     return [
       ...(toCIDR.length > 0 ? [{ toCIDR }] : []),

@@ -2,7 +2,7 @@ import { toStrings, valueAt } from "../../base/values";
 import { minorDistance } from "../../base/versions";
 import type { CoreSettings, NodeSettings } from "../../sections/settings";
 import type { ValidParts } from "../../sections/values/validParts";
-import { placedPatchesFor } from "./placedPatches";
+import { placedPatchesFor } from "./patches";
 import { topologyOf } from "./topology";
 
 type Settings = ValidParts<CoreSettings>;

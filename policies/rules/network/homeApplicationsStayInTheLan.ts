@@ -5,7 +5,7 @@ import { programRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
 import { isWithin, privateRanges } from "../../read/addresses";
 import { eachObject, type KubernetesObject } from "../../read/kubernetesObjects";
-import { listAt } from "../../read/lists";
+import { listAt } from "../../../config/base/lists";
 
 /** The namespaces and host names that only the LAN may reach. */
 interface Home {

@@ -1,6 +1,7 @@
+import { covers } from "../../../config/model/network/gatewayListeners";
 import { issuerKeys } from "../../read/issuers";
 import { eachObject, type KubernetesObject } from "../../read/kubernetesObjects";
-import { listAt } from "../../read/lists";
+import { listAt } from "../../../config/base/lists";
 import { programRule, type Report } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
 import { tlsAtProxyKey } from "../../../config/model/network/gatewayListeners";
@@ -81,9 +82,7 @@ function checkGateway(gateway: KubernetesObject, report: Report): void {
 
 /** Whether a listener serves a host name. One without a host name serves all. */
 const serves = ({ hostname }: Listener, host: string): boolean =>
-  hostname === "" ||
-  hostname === host ||
-  (hostname.startsWith("*.") && host.endsWith(hostname.slice(1)));
+  hostname === "" || covers(hostname, host);
 
 /** Whether a route only redirects to HTTPS. */
 const isRedirect = (object: unknown): boolean => {

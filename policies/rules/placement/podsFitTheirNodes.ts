@@ -3,7 +3,7 @@ import { contentRule } from "../../engine/contentRule";
 import type { Program, Report } from "../../engine/rule";
 import { checkEach, collectUnknowns, known } from "../../engine/unknown";
 import { isOfHybrid } from "../../read/ancestry";
-import { listAt } from "../../read/lists";
+import { listAt } from "../../../config/base/lists";
 import { createsNodes, nodeList, required } from "../../read/placement";
 import { blockingConstraints } from "../../read/podConstraints";
 import {

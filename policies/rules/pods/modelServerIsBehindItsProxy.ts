@@ -1,7 +1,7 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { repositoryOf } from "../../read/images";
 import { eachObject } from "../../read/kubernetesObjects";
-import { listAt } from "../../read/lists";
+import { listAt } from "../../../config/base/lists";
 import { type Report, resourceRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
 import { elementReaders, formatJson, valueAt } from "../../../config/base/values";

@@ -1,4 +1,4 @@
-import { elementReaders, valueAt } from "../../config/base/values";
+import { elementReaders, valueAt } from "./values";
 
 /** The elements of the list at a path; none for another value. An unknown element throws. */
 export const listAt = (value: unknown, ...path: readonly string[]): readonly unknown[] =>
