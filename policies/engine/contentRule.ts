@@ -25,7 +25,7 @@ type Thresholds = Readonly<Record<string, Threshold>>;
 type Check<T> = (program: Program, settings: Settings<T>, report: Report) => void;
 
 /** Adds what the pack has assumed about the resource of a finding. */
-function withAssumptions(finding: Finding, { assumptions }: Contents): Finding {
+function withAssumptionsInActual(finding: Finding, { assumptions }: Contents): Finding {
   const assumed = assumptions.get(finding.urn ?? "");
   if (assumed === undefined) return finding;
   return { ...finding, actual: `${finding.actual} (assumed: ${assumed.join("; ")})` };
@@ -106,7 +106,7 @@ export function contentRule<T extends Thresholds>(
         return comparedWith(earlier, finding, contents);
       };
       check({ inputs: contents.inputs, resources }, settings, (found) => {
-        const finding = withAssumptions(compared(found), contents);
+        const finding = withAssumptionsInActual(compared(found), contents);
         report({
           ...withSourceInFix(finding, contents, texts.remediationSteps),
           tolerance: () => (isAdvisory(texts) ? undefined : toleranceOf(finding)),

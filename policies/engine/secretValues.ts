@@ -1,7 +1,7 @@
 import { specialSecretSig, specialSigKey } from "@pulumi/pulumi/runtime/rpc";
 import { isAmbiguous, masked, piecesOf } from "../../config/problems/masking";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { valueAt } from "../../config/base/values";
+import { carrierOf } from "../read/contents/inside";
 import { oncePerResource } from "./oncePerResource";
 import { programInputs } from "./program";
 import { markedProperties } from "./readOnce";
@@ -43,9 +43,7 @@ interface Parts extends Readonly<Record<"subject" | "actual" | "expected", strin
 
 /** The texts of a resource. The arguments of a chart can be in a child that carries them. */
 function textsAt(urn: string): Texts {
-  const carrier = [...programInputs.byUrn.values()].find(
-    ({ type, opts }) => type === resourceType.unregisteredObjects && opts.parent === urn,
-  );
+  const carrier = carrierOf(urn, [...programInputs.byUrn.values()]);
   const resource = carrier ?? programInputs.byUrn.get(urn);
   return resource ? textsOf(resource) : { clear: [], secrets: [], fields: [], keys: [] };
 }

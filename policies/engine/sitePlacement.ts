@@ -143,7 +143,7 @@ export function checkSite(
       urn: resource.urn,
     });
   };
-  eachProgramWorkload(program, (workload, _nodes, _urn, resource) => {
+  eachProgramWorkload(program, (workload, _nodes, resource) => {
     const placed = (): Workload => withServerPlacement(workload, resource);
     // An unknown image hides neither the namespace nor the volumes.
     collectUnknowns([

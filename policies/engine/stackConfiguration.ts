@@ -36,12 +36,16 @@ function sectionsOf(config: Config, features?: Features): Section {
 
 export const defaultVolumeCap = 3;
 
-/** `vpsVolumes` raises the limit of the one rule that counts the volumes at Hetzner. Only a lower one is a limit of its own. */
-function takeVolumeLimit(settings: Record<string, RuleSettings>): void {
+/**
+ * Two rules can count the volumes at Hetzner. A `vpsVolumes` at or above the cap moves to `hetzner-volumes-are-capped`,
+ * so that one setting allows the volumes. A lower one stays a limit of `claims-per-site-are-bounded`.
+ */
+function moveVolumeLimit(settings: Record<string, RuleSettings>): void {
   const { vpsVolumes, ...bounded } = settings["claims-per-site-are-bounded"] ?? {};
   const capped = settings["hetzner-volumes-are-capped"] ?? {};
-  const isLower = !(Number(vpsVolumes) >= Number(capped["maximumVolumes"] ?? defaultVolumeCap));
-  if (isLower || "enforcementLevel" in { ...bounded, ...capped }) return;
+  const reachesCap = Number(vpsVolumes) >= Number(capped["maximumVolumes"] ?? defaultVolumeCap);
+  const hasOwnLevel = "enforcementLevel" in bounded || "enforcementLevel" in capped;
+  if (!reachesCap || hasOwnLevel) return;
   settings["claims-per-site-are-bounded"] = bounded;
   settings["hetzner-volumes-are-capped"] = { maximumVolumes: vpsVolumes, ...capped };
 }
@@ -110,7 +114,7 @@ export function rulesConfiguration(config: Config, features?: Features): PolicyP
   for (const [rule, values] of Object.entries(policy.rules)) {
     set(rule, typeof values === "string" ? { enforcementLevel: values } : values);
   }
-  takeVolumeLimit(settings);
+  moveVolumeLimit(settings);
   for (const { key, rule, setting } of shortKeys) {
     const [first, second] = key.split(".") as [keyof typeof policy, string | undefined];
     const value: unknown =

@@ -1,7 +1,9 @@
+import type { ResourceValidationArgs } from "@pulumi/policy";
 import type { StateResource } from "../../config/base/pulumi/state";
 import { isRecord } from "../../config/base/values";
 import { isRepair } from "../../config/checks/common/tolerance";
 import { upgradeVariable } from "../../config/deployed/state/upgradeRun";
+import { storedResource } from "../read/volumes/storedResource";
 import { currentStack } from "./currentStack";
 import { isAsset, isSecret, rawInputsOf } from "./rawInputs";
 
@@ -20,6 +22,15 @@ export function deployedState(): readonly StateResource[] | undefined {
   const stack = currentStack();
   if (!states.has(stack)) states.set(stack, stack.deployed());
   return states.get(stack);
+}
+
+const stateAt = (urn: string): StateResource | undefined =>
+  deployedState()?.find((resource) => resource.urn === urn);
+
+/** A resource as it is deployed, in the form in which the rules read it. Undefined if the state does not show it. */
+export function deployedResource(urn: string): ResourceValidationArgs | undefined {
+  const deployed = stateAt(urn);
+  return deployed && storedResource(urn, deployed);
 }
 
 /** The inputs that decide on pods, volumes, nodes and prices. */
@@ -42,7 +53,7 @@ function isSame(now: unknown, deployed: unknown): boolean {
 
 /** False for a component, whose objects are in the state in its place. */
 export function isDeployedUnchanged(urn: string): boolean {
-  const deployed = deployedState()?.find((resource) => resource.urn === urn);
+  const deployed = stateAt(urn);
   if (deployed?.custom !== true) return false;
   const now = rawInputsOf(urn);
   return decisiveInputs.every((key) => isSame(now[key], deployed.inputs?.[key]));

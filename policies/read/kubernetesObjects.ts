@@ -1,7 +1,7 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { bundledObjects } from "./yamlBundles";
 import { showingOnce } from "../engine/oncePerResource";
-import { known, collectUnknowns } from "../engine/unknown";
+import { checkEach, known, collectUnknowns } from "../engine/unknown";
 import { elementReaders, lazyRecord, textOrEmpty, valueAt } from "../../config/base/values";
 
 /** A Kubernetes object of the program: a resource of its own, or a part of a list or YAML file. */
@@ -72,11 +72,9 @@ function showObjects(
   };
   const [, group = "", typeName] = objectType.exec(type) ?? [];
   if (typeName !== undefined) show(group === "core" ? "" : group, typeName, name, props);
-  collectUnknowns(
-    bundledObjects(resource).map((read) => () => {
-      showItem(read(), name);
-    }),
-  );
+  checkEach(bundledObjects(resource), (read) => {
+    showItem(read(), name);
+  });
 }
 
 /** Calls `visit` for every Kubernetes object of a resource. An unknown value hides no other object. */

@@ -1,4 +1,4 @@
-import { collectUnknowns } from "../engine/unknown";
+import { checkEach, collectUnknowns } from "../engine/unknown";
 import { elementReaders, isRecord } from "../../config/base/values";
 
 const word = "(?:password|passwd|token|api[-_]?key|private[-_]?key|secret[-_]?key|access[-_]?key)";
@@ -78,14 +78,13 @@ export function eachLiteral(value: unknown, visit: (path: string) => void, path 
     return;
   }
   if (!isRecord(value)) return;
-  collectUnknowns(
-    Object.keys(value)
-      .filter((key) => !freeText.includes(key))
-      .map((key) => () => {
-        const child = value[key];
-        const at = path === "" ? key : `${path}.${key}`;
-        if (typeof child !== "string") eachLiteral(child, visit, at);
-        else if (child !== "" && (isCredentialName(key) || holdsPrivateKey(child))) visit(at);
-      }),
+  checkEach(
+    Object.keys(value).filter((key) => !freeText.includes(key)),
+    (key) => {
+      const child = value[key];
+      const at = path === "" ? key : `${path}.${key}`;
+      if (typeof child !== "string") eachLiteral(child, visit, at);
+      else if (child !== "" && (isCredentialName(key) || holdsPrivateKey(child))) visit(at);
+    },
   );
 }

@@ -10,9 +10,9 @@ export function eachMemberGroup(
   program: Program,
   visit: (group: Workload, nodes: readonly ProgramNode[], urn: string) => void,
 ): void {
-  eachProgramWorkload(program, (workload, nodes, urn, resource) => {
+  eachProgramWorkload(program, (workload, nodes, resource) => {
     const members = asMembers(workload, resource);
-    if (members !== undefined) visit(members, nodes, urn);
+    if (members !== undefined) visit(members, nodes, resource.urn);
   });
 }
 

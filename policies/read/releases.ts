@@ -2,7 +2,8 @@ import type { ResourceValidationArgs } from "@pulumi/policy";
 import { type Chart, chartNameOf, chartsByName } from "../../catalog";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { featureChart } from "../engine/enabledFeatures";
-import { unchecked } from "../engine/unknown";
+import { shownResource } from "../engine/namedResource";
+import { known, unchecked } from "../engine/unknown";
 import { insideOf } from "./contents/inside";
 import { isRecord, textOrEmpty, valueAt } from "../../config/base/values";
 
@@ -70,4 +71,10 @@ export function firstOf(release: Release, paths: readonly string[], key: string)
     if (value !== undefined) return value;
   }
   return undefined;
+}
+
+/** The name of any resource in messages and exemptions. A chart keeps that of its release when it is rendered. */
+export function subjectOf(resource: ResourceValidationArgs): string {
+  const named = insideOf(resource) ?? known(() => releaseOf(resource))?.value;
+  return named?.subject ?? shownResource(resource);
 }

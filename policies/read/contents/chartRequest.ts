@@ -6,6 +6,7 @@ import { isRecord, textOrEmpty, valueAt } from "../../../config/base/values";
 import { withoutGeneratedSuffix } from "../../engine/generatedNames";
 import { isSecret, type RawInputs } from "../../engine/rawInputs";
 import { standIn, textOfAsset } from "./hiddenValues";
+import { locationInputs } from "./sources";
 
 /** The arguments of a `Release`, a `helm.v4.Chart` or a `helm.v3.Chart` in one form. */
 export interface ChartRequest {
@@ -41,10 +42,7 @@ function versionRange(version: string, inputs: RawInputs, options: unknown): str
 }
 
 function sourceOf(inputs: RawInputs): ChartSource {
-  // The three resource types have these under different keys.
-  const options = inputs["repositoryOpts"] ?? inputs["fetchOpts"];
-  const chartInput = inputs["path"] ?? inputs["chart"];
-  const repositoryInput = valueAt(options, "repo") ?? inputs["repo"];
+  const { options, chart: chartInput, repository: repositoryInput } = locationInputs(inputs);
   const versionInput = inputs["version"] ?? valueAt(options, "version");
 
   const chart = textOrEmpty(chartInput);

@@ -1,4 +1,5 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 
 /** What the pack knows of the objects of a chart, a Kustomize directory or YAML that no provider has registered. */
 export interface Inside {
@@ -26,3 +27,10 @@ export const registeredChildren = (
   all: readonly ResourceValidationArgs[],
 ): readonly ResourceValidationArgs[] =>
   all.filter(({ type, opts }) => opts.parent === urn && type.startsWith("kubernetes:"));
+
+/** The child that shows the arguments of a chart, a directory or YAML which registers without them. */
+export const carrierOf = (
+  urn: string,
+  all: readonly ResourceValidationArgs[],
+): ResourceValidationArgs | undefined =>
+  all.find(({ type, opts }) => type === resourceType.unregisteredObjects && opts.parent === urn);

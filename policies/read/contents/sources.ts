@@ -10,19 +10,20 @@ import { isOfPlatform } from "../ancestry";
 import { releaseOf } from "../releases";
 import { unreadInResource } from "../unreadSources";
 import { requestersOf } from "../volumes/requests";
-import { isBundle, registeredChildren } from "./inside";
+import { carrierOf, isBundle, registeredChildren } from "./inside";
 
 type Inputs = readonly ResourceValidationArgs[];
 
 /** Bitnami has its own charts of Grafana, Harbor and others, with the same names and other values. */
 const ofBitnami = /charts\.bitnami\.com|\bbitnami(charts)?\//;
 
-function sourceOf({ props }: ResourceValidationArgs): { chart: string; repository: string } {
-  const repository = valueAt(props["repositoryOpts"] ?? props["fetchOpts"], "repo");
-  return {
-    chart: textOrEmpty(props["path"] ?? props["chart"]),
-    repository: textOrEmpty(repository ?? props["repo"]),
-  };
+/** Where a chart comes from. `Release` and the two `Chart` types have these inputs under different keys. */
+export function locationInputs(
+  inputs: RawInputs,
+): Readonly<Record<"options" | "chart" | "repository", unknown>> {
+  const options = inputs["repositoryOpts"] ?? inputs["fetchOpts"];
+  const repository = valueAt(options, "repo") ?? inputs["repo"];
+  return { options, repository, chart: inputs["path"] ?? inputs["chart"] };
 }
 
 /** Whether the claims in the values are counted, at the latest in the update. */
@@ -30,7 +31,11 @@ const hasCountedClaims = (chart: ResourceValidationArgs): boolean =>
   requestersOf(chart).all.every(({ doubts }) => doubts.every(({ isPending }) => isPending));
 
 function matchesItsEntry(chart: ResourceValidationArgs): boolean {
-  const source = sourceOf(chart);
+  const location = locationInputs(chart.props);
+  const source = {
+    chart: textOrEmpty(location.chart),
+    repository: textOrEmpty(location.repository),
+  };
   if (releaseOf(chart)?.chart === undefined) return false;
   if (ofBitnami.test(`${source.repository}/${source.chart}`)) return false;
   if (!hasCountedClaims(chart) || unreadInResource(chart) !== undefined) return false;
@@ -76,9 +81,7 @@ export function sourceArguments(
     const isPartly = type.includes(":yaml:") && hasUnregisteredYaml(resource, children);
     return isPartly ? { urn, without } : undefined;
   }
-  const carrier = all.find(
-    (child) => child.type === resourceType.unregisteredObjects && child.opts.parent === urn,
-  );
+  const carrier = carrierOf(urn, all);
   if (carrier !== undefined) return { urn: carrier.urn };
   // All rules read YAML that registers with its files.
   const isRead = type.includes(":yaml") && !hasTransformations(rawInputsOf(urn));

@@ -2,7 +2,7 @@ import { elementReaders, toStrings, valueAt } from "../../../config/base/values"
 import { eligibleNodes, type ProgramNode } from "../placement";
 import type { NodeMachine } from "../programMachines";
 import type { Release } from "../releases";
-import { type Fault, noGateway, noNames, noNetwork, type Probe } from "./fault";
+import { faultIf, noGateway, noNames, noNetwork, type Probe } from "./fault";
 
 export interface Cluster {
   readonly machines: readonly NodeMachine[];
@@ -13,13 +13,8 @@ export interface Cluster {
 
 function probing({ value }: Release) {
   const isTrue = (path: string): boolean => String(value(path)) === "true";
-  const faultIf =
-    (isFault: () => boolean, path: string, expected: string, effect: string): Probe =>
-    (): Fault | false =>
-      isFault() && { path, expected, effect };
   return {
     isTrue,
-    faultIf,
     /** For a switch that the chart has on by default. */
     notOff: (path: string, effect: string): Probe =>
       faultIf(() => String(value(path)) === "false", path, "true", effect),
@@ -38,7 +33,7 @@ function ciliumNetwork(
   { machines, nodes, apiServers }: Cluster,
 ): readonly Probe[] {
   const { value } = release;
-  const { isTrue, faultIf, notOff, notOn, hasReplicas } = probing(release);
+  const { isTrue, notOff, notOn, hasReplicas } = probing(release);
   const usesLegacyRouting = (): boolean =>
     isTrue("bpf.hostLegacyRouting") || !isTrue("bpf.masquerade");
   const podSubnets = (): readonly string[] =>
@@ -158,7 +153,7 @@ function ciliumNetwork(
 
 function ciliumGateway(release: Release): readonly Probe[] {
   const { value } = release;
-  const { isTrue, faultIf, notOff } = probing(release);
+  const { isTrue, notOff } = probing(release);
   const noPorts = `Envoy could not bind the ports 80 and 443, so ${noGateway}`;
   const onHosts = (): boolean => isTrue("gatewayAPI.hostNetwork.enabled");
   const lacks = (pods: string, container: string, capability: string): boolean =>
@@ -200,7 +195,7 @@ function ciliumGateway(release: Release): readonly Probe[] {
 }
 
 function certManager(release: Release): readonly Probe[] {
-  const { isTrue, faultIf, notOff, hasReplicas } = probing(release);
+  const { isTrue, notOff, hasReplicas } = probing(release);
   const effect = "the Gateway would get no certificate";
   const readsGateways = (): boolean =>
     release.value("config.gatewayAPI.enabled") === undefined
@@ -230,7 +225,7 @@ const noVolumes = (name: string): string => `no claim of the class ${name} would
 const csiDriver =
   (name: string, classes: string, replicas: string) =>
   (release: Release): readonly Probe[] => {
-    const { faultIf, hasReplicas } = probing(release);
+    const { hasReplicas } = probing(release);
     const hasClass = (): boolean =>
       elementReaders(release.value(classes)).some((read) => valueAt(read(), "name") === name);
     return [
@@ -243,7 +238,7 @@ const localVolumes =
   (name: string) =>
   (release: Release): readonly Probe[] => {
     const { value } = release;
-    const { faultIf, notOff, hasReplicas } = probing(release);
+    const { notOff, hasReplicas } = probing(release);
     const paths = (): readonly string[] =>
       elementReaders(value("nodePathMap")).flatMap((read) => toStrings(valueAt(read(), "paths")));
     // Without a node that has a partition for volumes, the program itself names no path.

@@ -12,6 +12,11 @@ export interface Fault {
 /** Returns the fault, or nothing. Each runs on its own, so an unknown value hides no other. */
 export type Probe = () => Fault | false;
 
+export const faultIf =
+  (isFault: () => boolean, path: string, expected: string, effect: string): Probe =>
+  () =>
+    isFault() && { path, expected, effect };
+
 export const noNetwork = "no pod would have a network";
 export const noNames = "no pod could resolve a name";
 export const noGateway = "the Gateway would serve no host name";

@@ -4,7 +4,7 @@ import { parseQuantity } from "../../../config/base/quantity";
 import { textOrEmpty, toStrings, valueAt } from "../../../config/base/values";
 import { homeRegion } from "../../../config/model/nodes/labels";
 import type { Machine } from "../machines";
-import { type Fault, noNames, type Probe } from "./fault";
+import { faultIf, noNames, type Probe } from "./fault";
 
 /** What a machine config does not tell about its node. */
 export interface MachineContext {
@@ -35,10 +35,6 @@ export function machineEssentials(
   { address, needsTunnel }: MachineContext,
 ): readonly Probe[] {
   const at = (path: string): unknown => knownSetting(undefined, ...path.split("."));
-  const faultIf =
-    (isFault: () => boolean, path: string, expected: string, effect: string): Probe =>
-    (): Fault | false =>
-      isFault() && { path, expected, effect };
   const differs = (path: string, ours: string, effect: string): Probe =>
     faultIf(() => (at(path) ?? ours) !== ours, path, ours, effect);
   const hasOtherResolver = (): boolean => {

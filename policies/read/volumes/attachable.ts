@@ -2,8 +2,8 @@ import type { ResourceValidationArgs } from "@pulumi/policy";
 import { instanceTypeKey, instanceTypes } from "../../../config/model/nodes/labels";
 import { attachmentLimit, attachmentsLabel } from "../../../config/model/storage/volumeAttachments";
 import { createsNodes, eligibleNodes, programNodes, toleratedNodes } from "../placement";
-import { eachMount, requestedClass } from "../programClaims";
-import { storageClassesOf } from "./classes";
+import { eachMount } from "../programClaims";
+import { placeOfClaim, storageClassesOf } from "./classes";
 import { sum } from "../../../config/base/sum";
 
 /** Volumes that the nodes of a site can attach. A node with a taint counts with the volumes that need it. */
@@ -19,8 +19,7 @@ export function attachable(
   if (open.length === nodes.length) return count;
   const classes = storageClassesOf(inputs);
   eachMount(inputs, ({ podSpec }, _claim, spec) => {
-    const isOfSite =
-      classes.places.get(requestedClass(spec) ?? classes.defaultClass ?? "") === site;
+    const isOfSite = placeOfClaim(spec, classes) === site;
     if (isOfSite && eligibleNodes(podSpec, open).length === 0) count += 1;
   });
   return count;

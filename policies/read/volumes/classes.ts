@@ -5,7 +5,13 @@ import { oncePerResource } from "../../engine/oncePerResource";
 import { checkEach, collectUnknowns, known, unchecked } from "../../engine/unknown";
 import { isOfHybrid } from "../ancestry";
 import { eachObject } from "../kubernetesObjects";
-import { type ClassPlace, eachClass, provisionerPlaces, standardPlaces } from "../programClaims";
+import {
+  type ClassPlace,
+  eachClass,
+  provisionerPlaces,
+  requestedClass,
+  standardPlaces,
+} from "../programClaims";
 import { releaseOf } from "../releases";
 
 /** `elsewhere` has no limit and no price, such as NFS. */
@@ -24,26 +30,24 @@ function placeOf(provisioner: unknown): Place | undefined {
 }
 
 /** The storage classes that a resource creates or changes. */
-export const declaredClasses = oncePerResource(
-  (resource: ResourceValidationArgs): readonly Declared[] => {
-    const all: Declared[] = [];
-    eachClass(resource, ({ name, provisioner, isDefault }) => {
-      all.push({ name, isDefault, place: placeOf(provisioner) });
-    });
-    eachObject(resource, ({ kind, object }) => {
-      if (kind === "StorageClass" && valueAt(object, "metadata", "name") === undefined)
-        throw unchecked(["the name of a storage class can't be known during preview"]);
-      if (kind === "PersistentVolume")
-        all.push({ name: textOrEmpty(valueAt(object, "spec", "storageClassName")) });
-    });
-    const release = releaseOf(resource);
-    if (release === undefined || release.chart !== undefined) return all;
-    // The convention of the charts of provisioners.
-    const at = (key: string): unknown => valueAt(resource.props, "values", "storageClass", key);
-    if (at("defaultClass") !== true) return all;
-    return [{ name: textOrEmpty(at("name")) || release.name, place: "elsewhere", isDefault: true }];
-  },
-);
+const declaredClasses = oncePerResource((resource: ResourceValidationArgs): readonly Declared[] => {
+  const all: Declared[] = [];
+  eachClass(resource, ({ name, provisioner, isDefault }) => {
+    all.push({ name, isDefault, place: placeOf(provisioner) });
+  });
+  eachObject(resource, ({ kind, object }) => {
+    if (kind === "StorageClass" && valueAt(object, "metadata", "name") === undefined)
+      throw unchecked(["the name of a storage class can't be known during preview"]);
+    if (kind === "PersistentVolume")
+      all.push({ name: textOrEmpty(valueAt(object, "spec", "storageClassName")) });
+  });
+  const release = releaseOf(resource);
+  if (release === undefined || release.chart !== undefined) return all;
+  // The convention of the charts of provisioners.
+  const at = (key: string): unknown => valueAt(resource.props, "values", "storageClass", key);
+  if (at("defaultClass") !== true) return all;
+  return [{ name: textOrEmpty(at("name")) || release.name, place: "elsewhere", isDefault: true }];
+});
 
 export interface StorageClasses {
   readonly places: ReadonlyMap<string, Place>;
@@ -97,6 +101,10 @@ export function storageClassesOf(
     },
   };
 }
+
+/** Undefined for an existing volume, and for a class outside of the program. */
+export const placeOfClaim = (spec: unknown, classes: StorageClasses): Place | undefined =>
+  classes.places.get(requestedClass(spec) ?? classes.defaultClass ?? "");
 
 /** Runs a check with the classes that have a place. A standard name keeps its place with any provisioner. */
 export function withClassPlaces(

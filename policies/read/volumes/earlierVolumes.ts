@@ -45,8 +45,9 @@ function isDeployed(now: Volumes): boolean {
 }
 
 /**
- * The volumes that exceed a limit without a refusal: 0.5.0 or 0.7.0 did not count them, and they are deployed or come from the
- * stack file. Further such claims get no room from those that fit the limit, or small steps could pass any limit.
+ * The volumes that may exceed a limit: release 0.5.0 or 0.7.0 did not count them, and they are deployed or come from
+ * the stack file. If the run adds another such claim, they must have exceeded the limit by themselves. Otherwise small
+ * steps could pass any limit.
  *
  * @param all those of one place
  * @param limit which of the two counts of 0.5.0 the rule had

@@ -127,7 +127,7 @@ interface Surroundings {
 }
 
 const placeOfClass = (name: string | undefined, { places }: StorageClasses): Place | undefined =>
-  places.get(name ?? "-");
+  name === undefined ? undefined : places.get(name);
 
 /** The doubts that matter to a limit or to the cost. */
 function openDoubts(

@@ -2,14 +2,12 @@ import type { ResourceValidationArgs } from "@pulumi/policy";
 import { claimedGib } from "../../../config/model/cost/quantity";
 import { classKeys, eachMap, sizePaths } from "../../../config/model/cost/storageClaims";
 import { textOrEmpty, valueAt } from "../../../config/base/values";
-import { shownResource } from "../../engine/namedResource";
 import { oncePerResource } from "../../engine/oncePerResource";
 import { collectUnknowns, known, missingIn } from "../../engine/unknown";
-import { insideOf } from "../contents/inside";
 import { eachObject, type KubernetesObject } from "../kubernetesObjects";
 import { operatorClaims } from "../operatorClaims";
 import { gibOf, requestedClass } from "../programClaims";
-import { releaseOf } from "../releases";
+import { releaseOf, subjectOf } from "../releases";
 import { unreadInObject, unreadInResource } from "../unreadSources";
 import { type ClaimSpec, eachWorkload, manifestWorkloads, specOfClaim } from "../workloads";
 
@@ -187,9 +185,7 @@ function matters(requester: Requester): boolean {
 
 /** What a resource requests. `requireAll` throws if a value is unknown. */
 export const requestersOf = oncePerResource((resource: ResourceValidationArgs) => {
-  const { subject } = insideOf(resource) ??
-    known(() => releaseOf(resource))?.value ?? { subject: shownResource(resource) };
-  const whole: Requester = { subject, requests: [], doubts: [] };
+  const whole: Requester = { subject: subjectOf(resource), requests: [], doubts: [] };
   const all = [whole];
   const unknowns: (() => never)[] = [];
   const read = (to: Requester, add: () => void): void => {

@@ -1,7 +1,7 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { gibOf, mountedClaims, requestedClass } from "../programClaims";
+import { gibOf, mountedClaims } from "../programClaims";
 import type { Workload } from "../workloadTypes";
-import { type Place, storageClassesOf } from "./classes";
+import { type Place, placeOfClaim, storageClassesOf } from "./classes";
 
 export interface WorkloadVolumes {
   /** Undefined for an existing volume, and for a class outside of the program. */
@@ -19,9 +19,9 @@ export function volumesOf(
   const distinct = new Map(mounted.map(({ name, spec }) => [name, { spec, count: 1 }]));
   const claims = [...distinct.values(), ...workload.claims()];
   if (claims.length === 0) return [];
-  const { places, defaultClass } = storageClassesOf(inputs);
+  const classes = storageClassesOf(inputs);
   return claims.map(({ spec, count }) => ({
-    place: places.get(requestedClass(spec) ?? defaultClass ?? ""),
+    place: placeOfClaim(spec, classes),
     gib: () => count * (gibOf(spec) ?? 0),
   }));
 }

@@ -1,6 +1,6 @@
 import { eachObject, type KubernetesObject } from "../../read/kubernetesObjects";
 import { programRule } from "../../engine/rule";
-import { collectUnknowns } from "../../engine/unknown";
+import { checkEach } from "../../engine/unknown";
 import { elementReaders, valueAt } from "../../../config/base/values";
 
 /** Whether an object is an ACME issuer without a DNS-01 solver. */
@@ -26,16 +26,13 @@ export const zonesAreProvedByDns = programRule(
   ({ inputs }, _settings, report) => {
     const zones: string[] = [];
     const issuers: { readonly subject: string; readonly urn: string }[] = [];
-    collectUnknowns(
-      inputs.map((resource) => () => {
-        eachObject(resource, (manifest) => {
-          if (manifest.kind === "ClusterZone" || manifest.kind === "Zone")
-            zones.push(manifest.name);
-          if (provesOverHttpOnly(manifest))
-            issuers.push({ subject: manifest.subject, urn: resource.urn });
-        });
-      }),
-    );
+    checkEach(inputs, (resource) => {
+      eachObject(resource, (manifest) => {
+        if (manifest.kind === "ClusterZone" || manifest.kind === "Zone") zones.push(manifest.name);
+        if (provesOverHttpOnly(manifest))
+          issuers.push({ subject: manifest.subject, urn: resource.urn });
+      });
+    });
     if (zones.length === 0) return;
     for (const { subject, urn } of issuers) {
       report({ subject, actual: "has no DNS-01 solver", expected: "solvers[].dns01", urn });

@@ -4,9 +4,8 @@ import type {
   StackValidationPolicy,
 } from "@pulumi/policy";
 import { contentRule } from "../../engine/contentRule";
-import { deployedState } from "../../engine/tolerance";
+import { deployedResource } from "../../engine/tolerance";
 import { controlPlaneAddresses } from "../../read/clusterNodes";
-import { storedResource } from "../../read/volumes/storedResource";
 import { machineDocuments, ofKind, settingAt } from "../../read/machineDocuments";
 import { resourceRule } from "../../engine/rule";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
@@ -116,8 +115,8 @@ const ofCluster = contentRule(texts, ({ inputs, resources }, _settings, report) 
     );
     if (host === undefined) continue;
     const isDeployed = (): boolean => {
-      const stored = deployedState()?.find((deployed) => deployed.urn === urn);
-      return stored !== undefined && endpointHosts(storedResource(urn, stored)).includes(host);
+      const deployed = deployedResource(urn);
+      return deployed !== undefined && endpointHosts(deployed).includes(host);
     };
     report({
       subject: `node '${name}'`,

@@ -2,7 +2,7 @@ import { homeNamespace } from "../../../config/model/network/homeAccess";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { formatJson, toStrings, valueAt } from "../../../config/base/values";
 import { programRule } from "../../engine/rule";
-import { collectUnknowns } from "../../engine/unknown";
+import { checkEach } from "../../engine/unknown";
 import { isWithin, privateRanges } from "../../read/addresses";
 import { eachObject, type KubernetesObject } from "../../read/kubernetesObjects";
 import { listAt } from "../../../config/base/lists";
@@ -112,14 +112,12 @@ export const homeApplicationsStayInTheLan = programRule(
       namespaces: [homeNamespace, ...toStrings(apps.map(({ props }) => valueAt(props, "app")))],
       hostnames: apps.flatMap(({ props }) => toStrings(props["hostnames"])),
     };
-    collectUnknowns(
-      inputs.map((resource) => () => {
-        eachObject(resource, (manifest) => {
-          for (const [actual, expected] of faultsOf(manifest, home)) {
-            report({ subject: manifest.subject, actual, expected, urn: resource.urn });
-          }
-        });
-      }),
-    );
+    checkEach(inputs, (resource) => {
+      eachObject(resource, (manifest) => {
+        for (const [actual, expected] of faultsOf(manifest, home)) {
+          report({ subject: manifest.subject, actual, expected, urn: resource.urn });
+        }
+      });
+    });
   },
 );

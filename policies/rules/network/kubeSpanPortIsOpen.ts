@@ -4,7 +4,7 @@ import { attachedFirewalls } from "../../read/attachedFirewalls";
 import { isCovered, opened, type PortSpan } from "../../read/firewalls";
 import { stackRule } from "../../engine/rule";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { collectUnknowns, unchecked } from "../../engine/unknown";
+import { checkEach, unchecked } from "../../engine/unknown";
 import { elementReaders, valueAt } from "../../../config/base/values";
 
 function opensToEveryone(rule: unknown, span: PortSpan): boolean {
@@ -21,12 +21,10 @@ function letsIn(firewall: PolicyResource, span: PortSpan): boolean {
   }
   const opening: unknown[] = [];
   try {
-    collectUnknowns(
-      elementReaders(firewall.props["rules"]).map((read) => () => {
-        const rule = read();
-        if (opensToEveryone(rule, span)) opening.push(rule);
-      }),
-    );
+    checkEach(elementReaders(firewall.props["rules"]), (read) => {
+      const rule = read();
+      if (opensToEveryone(rule, span)) opening.push(rule);
+    });
   } catch (error) {
     if (opening.length === 0) throw error;
   }
@@ -53,23 +51,24 @@ export const kubeSpanPortIsOpen = stackRule(
   },
   (resources, { kubeSpanPort }, report) => {
     const span = { protocol: "udp", from: kubeSpanPort, to: kubeSpanPort };
-    collectUnknowns(
-      resources
-        .filter((resource) => resource.type === resourceType.server && isNodeMachine(resource))
-        .map((server) => () => {
-          const { managed } = attachedFirewalls(server, "firewallIds");
-          const names = managed.map(({ name }) => `'${name}'`).join(", ");
-          if (managed.some((firewall) => letsIn(firewall, span))) return;
-          report({
-            subject: `server '${server.name}'`,
-            actual:
-              names === ""
-                ? "no firewall of this program is attached"
-                : `its firewall ${names} does not accept ${kubeSpanPort}/udp from 0.0.0.0/0`,
-            expected: `a firewall that accepts ${kubeSpanPort}/udp from 0.0.0.0/0`,
-            urn: server.urn,
-          });
-        }),
+    checkEach(
+      resources.filter(
+        (resource) => resource.type === resourceType.server && isNodeMachine(resource),
+      ),
+      (server) => {
+        const { managed } = attachedFirewalls(server, "firewallIds");
+        const names = managed.map(({ name }) => `'${name}'`).join(", ");
+        if (managed.some((firewall) => letsIn(firewall, span))) return;
+        report({
+          subject: `server '${server.name}'`,
+          actual:
+            names === ""
+              ? "no firewall of this program is attached"
+              : `its firewall ${names} does not accept ${kubeSpanPort}/udp from 0.0.0.0/0`,
+          expected: `a firewall that accepts ${kubeSpanPort}/udp from 0.0.0.0/0`,
+          urn: server.urn,
+        });
+      },
     );
   },
 );

@@ -4,7 +4,7 @@ import { privateRanges, reach } from "../../read/addresses";
 import { resourceRule } from "../../engine/rule";
 import { coreSetting } from "../../engine/siteSetting";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { collectUnknowns, known } from "../../engine/unknown";
+import { checkEach, known } from "../../engine/unknown";
 import { elementReaders, isRecord, toText, valueAt } from "../../../config/base/values";
 import { isProgramResource } from "../../read/ancestry";
 
@@ -58,12 +58,10 @@ export const kubeconfigLeadsToVps = resourceRule(
     };
     if (type === resourceType.kubeconfig) {
       const subject = `kubeconfig '${name}'`;
-      collectUnknowns(
-        ["node", "endpoint"].map((key) => () => {
-          const value: unknown = props[key];
-          if (value !== undefined) check(subject, "is fetched from", toText(value));
-        }),
-      );
+      checkEach(["node", "endpoint"], (key) => {
+        const value: unknown = props[key];
+        if (value !== undefined) check(subject, "is fetched from", toText(value));
+      });
     }
     if (type === resourceType.kubernetesProvider) {
       const read = (): unknown => props["kubeconfig"];

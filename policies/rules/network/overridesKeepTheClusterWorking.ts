@@ -1,8 +1,8 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { contentRule } from "../../engine/contentRule";
 import type { Program, Report } from "../../engine/rule";
-import { deployedState } from "../../engine/tolerance";
-import { collectUnknowns, known } from "../../engine/unknown";
+import { deployedResource } from "../../engine/tolerance";
+import { checkEach, collectUnknowns, known } from "../../engine/unknown";
 import { isOfPlatform } from "../../read/ancestry";
 import { clusterNodes, controlPlaneAddresses, nodeText } from "../../read/clusterNodes";
 import { chartEssentials } from "../../read/essentials/chartEssentials";
@@ -12,14 +12,13 @@ import { machineOf } from "../../read/machines";
 import { programNodes } from "../../read/placement";
 import { programMachines } from "../../read/programMachines";
 import { releaseOf } from "../../read/releases";
-import { storedResource } from "../../read/volumes/storedResource";
 
 type Probes = (resource: ResourceValidationArgs) => readonly Probe[];
 
 /** Whether the state has the same fault, whatever else has changed. */
 function isDeployed({ urn }: ResourceValidationArgs, probesOf: Probes, { path }: Fault): boolean {
-  const stored = deployedState()?.find((resource) => resource.urn === urn);
-  const probes = stored && known(() => probesOf(storedResource(urn, stored)))?.value;
+  const deployed = deployedResource(urn);
+  const probes = deployed && known(() => probesOf(deployed))?.value;
   return (probes ?? []).some((probe) => {
     const fault = known(probe)?.value;
     return fault !== undefined && fault !== false && fault.path === path;
@@ -41,22 +40,20 @@ function chartChecks(program: Program, report: Report): readonly (() => void)[] 
   return program.inputs.filter(isOfPlatform).map((resource) => () => {
     const release = releaseOf(resource);
     if (release === undefined) return;
-    collectUnknowns(
-      probesOf(resource).map((probe) => () => {
-        const fault = probe();
-        if (fault === false) return;
-        const removed = [fault.path, fault.companion ?? []].flat().join(" and ");
-        report({
-          subject: `${release.subject} ${fault.path}`,
-          actual: `is overridden so that ${fault.effect}`,
-          expected: fault.expected,
-          fix: `remove ${removed} from hybrid:helmValues.${release.chartName}. For a replacement of your own, exempt it.`,
-          urn: resource.urn,
-          isNew: true,
-          isDeployed: () => isDeployed(resource, probesOf, fault),
-        });
-      }),
-    );
+    checkEach(probesOf(resource), (probe) => {
+      const fault = probe();
+      if (fault === false) return;
+      const removed = [fault.path, fault.companion ?? []].flat().join(" and ");
+      report({
+        subject: `${release.subject} ${fault.path}`,
+        actual: `is overridden so that ${fault.effect}`,
+        expected: fault.expected,
+        fix: `remove ${removed} from hybrid:helmValues.${release.chartName}. For a replacement of your own, exempt it.`,
+        urn: resource.urn,
+        isNew: true,
+        isDeployed: () => isDeployed(resource, probesOf, fault),
+      });
+    });
   });
 }
 
@@ -76,18 +73,15 @@ function checkMachines({ inputs, resources }: Program, report: Report): void {
       return fault === false ? [] : [{ resource, fault }];
     }),
   );
-  for (const [path, { fault, resource }] of new Map(
-    found.map((entry) => [entry.fault.path, entry]),
-  )) {
+  const lastByPath = new Map(found.map((entry) => [entry.fault.path, entry]));
+  for (const [path, { fault, resource }] of lastByPath) {
     const patched = found
       .filter((entry) => entry.fault.path === path)
       .map((entry) => entry.resource);
+    const names = patched.map(({ name }) => name).toSorted();
     report({
       subject: `machine config ${path}`,
-      actual: `is patched on ${patched
-        .map(({ name }) => name)
-        .toSorted()
-        .join(", ")} so that ${fault.effect}`,
+      actual: `is patched on ${names.join(", ")} so that ${fault.effect}`,
       expected: fault.expected,
       fix: `remove ${path} from hybrid:talosPatches. For a replacement of your own, exempt it.`,
       urn: resource.urn,

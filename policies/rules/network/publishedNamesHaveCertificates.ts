@@ -3,7 +3,7 @@ import { issuerKeys } from "../../read/issuers";
 import { eachObject, type KubernetesObject } from "../../read/kubernetesObjects";
 import { listAt } from "../../../config/base/lists";
 import { programRule, type Report } from "../../engine/rule";
-import { collectUnknowns } from "../../engine/unknown";
+import { checkEach, collectUnknowns } from "../../engine/unknown";
 import { tlsAtProxyKey } from "../../../config/model/network/gatewayListeners";
 import {
   elementReaders,
@@ -63,20 +63,18 @@ const listenersOf = (object: unknown): readonly Listener[] =>
 function checkGateway(gateway: KubernetesObject, report: Report): void {
   const { object } = gateway;
   const serving: unknown[] = [];
-  collectUnknowns(
-    elementReaders(valueAt(object, "spec", "listeners")).map((read) => () => {
-      const listener = read();
-      const protocol = valueAt(listener, "protocol");
-      if (protocol !== "HTTPS") return;
-      serving.push(listener);
-      const count = elementReaders(valueAt(listener, "tls", "certificateRefs")).length;
-      const mode = valueAt(listener, "tls", "mode") ?? "Terminate";
-      if (mode !== "Terminate" || count === 1) return;
-      const name = String(valueAt(listener, "name"));
-      const actual = `listener '${name}' has ${count} certificates`;
-      report({ subject: gateway.subject, actual, expected: "exactly one" });
-    }),
-  );
+  checkEach(elementReaders(valueAt(object, "spec", "listeners")), (read) => {
+    const listener = read();
+    const protocol = valueAt(listener, "protocol");
+    if (protocol !== "HTTPS") return;
+    serving.push(listener);
+    const count = elementReaders(valueAt(listener, "tls", "certificateRefs")).length;
+    const mode = valueAt(listener, "tls", "mode") ?? "Terminate";
+    if (mode !== "Terminate" || count === 1) return;
+    const name = String(valueAt(listener, "name"));
+    const actual = `listener '${name}' has ${count} certificates`;
+    report({ subject: gateway.subject, actual, expected: "exactly one" });
+  });
   if (serving.length > 0) requireIssuer(gateway, report);
 }
 

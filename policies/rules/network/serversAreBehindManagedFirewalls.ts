@@ -3,7 +3,7 @@ import { isNodeMachine } from "../../read/ancestry";
 import { attachedFirewalls } from "../../read/attachedFirewalls";
 import { type Report, stackRule } from "../../engine/rule";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { collectUnknowns } from "../../engine/unknown";
+import { checkEach } from "../../engine/unknown";
 
 function checkServer(server: PolicyResource, report: Report): void {
   const subject = `server '${server.name}'`;
@@ -46,13 +46,11 @@ export const serversAreBehindManagedFirewalls = stackRule(
     thresholds: {},
   },
   (resources, _settings, report) => {
-    collectUnknowns(
-      resources.map((resource) => () => {
-        if (resource.type === resourceType.server && isNodeMachine(resource)) {
-          checkServer(resource, report);
-        }
-        if (resource.type === resourceType.firewallAttachment) checkAttachment(resource, report);
-      }),
-    );
+    checkEach(resources, (resource) => {
+      if (resource.type === resourceType.server && isNodeMachine(resource)) {
+        checkServer(resource, report);
+      }
+      if (resource.type === resourceType.firewallAttachment) checkAttachment(resource, report);
+    });
   },
 );

@@ -1,7 +1,7 @@
 import { programMachines } from "../../read/programMachines";
 import { releaseOf } from "../../read/releases";
 import { programRule } from "../../engine/rule";
-import { collectUnknowns } from "../../engine/unknown";
+import { checkEach } from "../../engine/unknown";
 
 /** A second encryption needs 80 bytes of every packet, which the MTU does not include. */
 export const trafficIsEncryptedOnce = programRule(
@@ -15,25 +15,23 @@ export const trafficIsEncryptedOnce = programRule(
   },
   (program, _settings, report) => {
     const machines = programMachines(program);
-    collectUnknowns(
-      program.inputs.map((resource) => () => {
-        const release = releaseOf(resource);
-        if (release?.chartName !== "cilium") return;
-        const isCilium = release.value("encryption.enabled") === true;
-        const meshed = machines.filter(
-          ({ setting }) => setting("KubeSpanConfig", "enabled") === true,
-        );
-        const { subject } = release;
-        const { urn } = resource;
-        if (isCilium && meshed.length > 0) {
-          const actual = "encrypts traffic that KubeSpan encrypts already";
-          report({ subject, actual, expected: "encryption.enabled: false", urn });
-        }
-        if (!isCilium && meshed.length < machines.length) {
-          const actual = `leaves ${machines.length - meshed.length} nodes without encryption`;
-          report({ subject, actual, expected: "KubeSpan on every node", urn });
-        }
-      }),
-    );
+    checkEach(program.inputs, (resource) => {
+      const release = releaseOf(resource);
+      if (release?.chartName !== "cilium") return;
+      const isCilium = release.value("encryption.enabled") === true;
+      const meshed = machines.filter(
+        ({ setting }) => setting("KubeSpanConfig", "enabled") === true,
+      );
+      const { subject } = release;
+      const { urn } = resource;
+      if (isCilium && meshed.length > 0) {
+        const actual = "encrypts traffic that KubeSpan encrypts already";
+        report({ subject, actual, expected: "encryption.enabled: false", urn });
+      }
+      if (!isCilium && meshed.length < machines.length) {
+        const actual = `leaves ${machines.length - meshed.length} nodes without encryption`;
+        report({ subject, actual, expected: "KubeSpan on every node", urn });
+      }
+    });
   },
 );

@@ -1,6 +1,6 @@
 import { programMachines } from "../../read/programMachines";
 import { programRule } from "../../engine/rule";
-import { collectUnknowns } from "../../engine/unknown";
+import { checkEach } from "../../engine/unknown";
 import { formatJson } from "../../../config/base/values";
 
 const etcdArgs = ["cluster", "etcd", "extraArgs"] as const;
@@ -39,25 +39,23 @@ export const etcdToleratesTheDistance = programRule(
   (program, settings, report) => {
     const controlPlanes = programMachines(program).filter(({ role }) => role === "controlplane");
     let first: string | undefined;
-    collectUnknowns(
-      controlPlanes.map(({ subject, urn, setting }) => () => {
-        const heartbeat = setting(undefined, ...etcdArgs, "heartbeat-interval");
-        const election = setting(undefined, ...etcdArgs, "election-timeout");
-        const timings = `heartbeat ${formatJson(heartbeat)}, election ${formatJson(election)}`;
-        const { minimumHeartbeatMilliseconds: least, minimumElectionHeartbeats: beats } = settings;
-        const isRight =
-          Number(heartbeat) >= least &&
-          Number(election) >= Number(heartbeat) * beats &&
-          Number(election) <= settings.maximumElectionMilliseconds;
-        if (!isRight) {
-          const most = settings.maximumElectionMilliseconds;
-          const expected = `${least} ms or more, and ${beats} heartbeats to ${most} ms`;
-          report({ subject, actual: timings, expected, urn });
-        }
-        first ??= timings;
-        if (timings === first) return;
-        report({ subject, actual: timings, expected: `${first}, as the others`, urn });
-      }),
-    );
+    checkEach(controlPlanes, ({ subject, urn, setting }) => {
+      const heartbeat = setting(undefined, ...etcdArgs, "heartbeat-interval");
+      const election = setting(undefined, ...etcdArgs, "election-timeout");
+      const timings = `heartbeat ${formatJson(heartbeat)}, election ${formatJson(election)}`;
+      const { minimumHeartbeatMilliseconds: least, minimumElectionHeartbeats: beats } = settings;
+      const isRight =
+        Number(heartbeat) >= least &&
+        Number(election) >= Number(heartbeat) * beats &&
+        Number(election) <= settings.maximumElectionMilliseconds;
+      if (!isRight) {
+        const most = settings.maximumElectionMilliseconds;
+        const expected = `${least} ms or more, and ${beats} heartbeats to ${most} ms`;
+        report({ subject, actual: timings, expected, urn });
+      }
+      first ??= timings;
+      if (timings === first) return;
+      report({ subject, actual: timings, expected: `${first}, as the others`, urn });
+    });
   },
 );

@@ -1,7 +1,7 @@
 import { isNodeMachine } from "../../read/ancestry";
 import { resourceRule } from "../../engine/rule";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { collectUnknowns } from "../../engine/unknown";
+import { checkEach } from "../../engine/unknown";
 import { elementReaders, valueAt } from "../../../config/base/values";
 
 const isSet = (value: unknown): boolean =>
@@ -29,12 +29,10 @@ export const nodesAreNotScripted = resourceRule(
   (resource, _settings, report) => {
     const { type, name, props } = resource;
     if (!Object.hasOwn(loginPaths, type) || !isNodeMachine(resource)) return;
-    collectUnknowns(
-      (loginPaths[type] ?? []).map(([first, ...rest]) => () => {
-        if (!isSet(valueAt(props[first], ...rest))) return;
-        const actual = `has ${[first, ...rest].join(".")}`;
-        report({ subject: `'${name}' (${type})`, actual, expected: "none" });
-      }),
-    );
+    checkEach(loginPaths[type] ?? [], ([first, ...rest]) => {
+      if (!isSet(valueAt(props[first], ...rest))) return;
+      const actual = `has ${[first, ...rest].join(".")}`;
+      report({ subject: `'${name}' (${type})`, actual, expected: "none" });
+    });
   },
 );

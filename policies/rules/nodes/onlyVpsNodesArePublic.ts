@@ -5,7 +5,7 @@ import { ancestors } from "../../read/ancestry";
 import { clusterNodes, nodeSubject, nodeText } from "../../read/clusterNodes";
 import { type Report, stackRule } from "../../engine/rule";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { collectUnknowns } from "../../engine/unknown";
+import { checkEach, collectUnknowns } from "../../engine/unknown";
 import { elementReaders, formatJson, valueAt } from "../../../config/base/values";
 
 function checkRole(node: PolicyResource, vpsWorkersAllowed: boolean, report: Report): void {
@@ -45,19 +45,17 @@ function checkAddress(node: PolicyResource, ranges: readonly string[], report: R
 }
 
 function checkPublicNet(server: PolicyResource, report: Report): void {
-  collectUnknowns(
-    elementReaders(server.props["publicNets"]).map((read) => () => {
-      const enabled = valueAt(read(), "ipv4Enabled");
-      if (enabled === false) {
-        report({
-          subject: `server '${server.name}'`,
-          actual: `public IPv4 is ${formatJson(enabled)}`,
-          expected: "true",
-          urn: server.urn,
-        });
-      }
-    }),
-  );
+  checkEach(elementReaders(server.props["publicNets"]), (read) => {
+    const enabled = valueAt(read(), "ipv4Enabled");
+    if (enabled === false) {
+      report({
+        subject: `server '${server.name}'`,
+        actual: `public IPv4 is ${formatJson(enabled)}`,
+        expected: "true",
+        urn: server.urn,
+      });
+    }
+  });
 }
 
 const guestNouns: Readonly<Record<string, string>> = {
@@ -67,21 +65,19 @@ const guestNouns: Readonly<Record<string, string>> = {
 
 /** Checks the address that Proxmox gives a VM or container. */
 function checkGuest(guest: PolicyResource, ranges: readonly string[], report: Report): void {
-  collectUnknowns(
-    elementReaders(valueAt(guest.props["initialization"], "ipConfigs")).map((read) => () => {
-      const value = valueAt(read(), "ipv4", "address") ?? "dhcp";
-      const address = typeof value === "string" ? value : formatJson(value);
-      if (address === "dhcp") return;
-      const actual = reach(address.replace(/\/\d+$/, ""), ranges);
-      if (actual === "private") return;
-      report({
-        subject: `${guestNouns[guest.type] ?? "guest"} '${guest.name}'`,
-        actual: `address ${address} at home is ${actual ?? "no IPv4 address"}`,
-        expected: "a private IPv4 address, or dhcp",
-        urn: guest.urn,
-      });
-    }),
-  );
+  checkEach(elementReaders(valueAt(guest.props["initialization"], "ipConfigs")), (read) => {
+    const value = valueAt(read(), "ipv4", "address") ?? "dhcp";
+    const address = typeof value === "string" ? value : formatJson(value);
+    if (address === "dhcp") return;
+    const actual = reach(address.replace(/\/\d+$/, ""), ranges);
+    if (actual === "private") return;
+    report({
+      subject: `${guestNouns[guest.type] ?? "guest"} '${guest.name}'`,
+      actual: `address ${address} at home is ${actual ?? "no IPv4 address"}`,
+      expected: "a private IPv4 address, or dhcp",
+      urn: guest.urn,
+    });
+  });
 }
 
 /**

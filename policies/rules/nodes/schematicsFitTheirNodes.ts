@@ -3,7 +3,7 @@ import { installerOf, installImage } from "../../read/installers";
 import { programMachines } from "../../read/programMachines";
 import { nameList } from "../../engine/nameList";
 import { programRule } from "../../engine/rule";
-import { collectUnknowns } from "../../engine/unknown";
+import { checkEach } from "../../engine/unknown";
 
 const platforms: Readonly<Record<string, string>> = { vps: "hcloud", home: "nocloud" };
 
@@ -26,31 +26,29 @@ export const schematicsFitTheirNodes = programRule(
   },
   (program, { ownSchematics, ltsDrivers }, report) => {
     const schematics = new Map<string, { readonly subject: string; readonly schematic: string }>();
-    collectUnknowns(
-      programMachines(program).map(({ name, subject, urn, site, setting }) => () => {
-        const installer = installerOf(setting(undefined, ...installImage));
-        // `nodes-run-one-talos-version` reports it.
-        if (installer === undefined) return;
-        const label = (key: string): unknown => setting(undefined, "machine", "nodeLabels", key);
-        const place = site ?? String(label("hybrid.cluster/site"));
-        const isOwn = label(instanceTypeKey) === instanceTypes.nobody;
-        const platform = isOwn ? "metal" : platforms[place];
-        if (platform !== undefined && installer.platform !== platform) {
-          const actual = `installs platform ${installer.platform}`;
-          report({ subject, actual, expected: `${platform} on site ${place}`, urn });
-        }
-        // Each existing machine has the extensions for its own hardware.
-        if (isOwn || ownSchematics.includes(name)) return;
-        const kind = [place, label("nvidia.com/gpu") === "true", ltsDrivers.includes(name)].join();
-        const { schematic } = installer;
-        const first = schematics.get(kind);
-        if (first === undefined) schematics.set(kind, { subject, schematic });
-        else if (first.schematic !== schematic) {
-          const actual = `installs schematic ${schematic.slice(0, 12)}`;
-          const expected = `${first.schematic.slice(0, 12)}, as ${first.subject}`;
-          report({ subject, actual, expected, urn });
-        }
-      }),
-    );
+    checkEach(programMachines(program), ({ name, subject, urn, site, setting }) => {
+      const installer = installerOf(setting(undefined, ...installImage));
+      // `nodes-run-one-talos-version` reports it.
+      if (installer === undefined) return;
+      const label = (key: string): unknown => setting(undefined, "machine", "nodeLabels", key);
+      const place = site ?? String(label("hybrid.cluster/site"));
+      const isOwn = label(instanceTypeKey) === instanceTypes.nobody;
+      const platform = isOwn ? "metal" : platforms[place];
+      if (platform !== undefined && installer.platform !== platform) {
+        const actual = `installs platform ${installer.platform}`;
+        report({ subject, actual, expected: `${platform} on site ${place}`, urn });
+      }
+      // Each existing machine has the extensions for its own hardware.
+      if (isOwn || ownSchematics.includes(name)) return;
+      const kind = [place, label("nvidia.com/gpu") === "true", ltsDrivers.includes(name)].join();
+      const { schematic } = installer;
+      const first = schematics.get(kind);
+      if (first === undefined) schematics.set(kind, { subject, schematic });
+      else if (first.schematic !== schematic) {
+        const actual = `installs schematic ${schematic.slice(0, 12)}`;
+        const expected = `${first.schematic.slice(0, 12)}, as ${first.subject}`;
+        report({ subject, actual, expected, urn });
+      }
+    });
   },
 );

@@ -1,7 +1,7 @@
 import { isNodeMachine } from "../../read/ancestry";
 import { resourceRule } from "../../engine/rule";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { collectUnknowns } from "../../engine/unknown";
+import { checkEach } from "../../engine/unknown";
 import { elementReaders, formatJson, valueAt } from "../../../config/base/values";
 
 /** During a backup, each write waits for a copy of the old block, and etcd loses its leader. */
@@ -17,15 +17,13 @@ export const systemDisksAreNotBackedUp = resourceRule(
   (resource, _settings, report) => {
     const { type, name, props } = resource;
     if (type !== resourceType.homeVm || !isNodeMachine(resource)) return;
-    collectUnknowns(
-      elementReaders(props["disks"]).map((read) => () => {
-        const disk = read();
-        const backup = valueAt(disk, "backup");
-        if (backup === false) return;
-        const place = String(valueAt(disk, "interface"));
-        const actual = `disk ${place} has backup ${formatJson(backup)}`;
-        report({ subject: `VM '${name}'`, actual, expected: "false" });
-      }),
-    );
+    checkEach(elementReaders(props["disks"]), (read) => {
+      const disk = read();
+      const backup = valueAt(disk, "backup");
+      if (backup === false) return;
+      const place = String(valueAt(disk, "interface"));
+      const actual = `disk ${place} has backup ${formatJson(backup)}`;
+      report({ subject: `VM '${name}'`, actual, expected: "false" });
+    });
   },
 );

@@ -27,7 +27,7 @@ export const devicePluginStaysOnGpuNodes = programRule(
     thresholds: {},
   },
   (program, _settings, report) => {
-    eachProgramWorkload(program, (workload, nodes, urn) => {
+    eachProgramWorkload(program, (workload, nodes, { urn }) => {
       if (!isDriver(workload)) return;
       const eligible = eligibleNodes(workload.podSpec, nodes);
       if (eligible.length > 0 && eligible.every(isOnGpu)) return;

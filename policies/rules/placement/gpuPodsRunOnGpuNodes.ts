@@ -50,7 +50,8 @@ export const gpuPodsRunOnGpuNodes = contentRule(
   },
   (program, _settings, report) => {
     const sharingRuntimes = runtimesOfApps(program);
-    eachProgramWorkload(program, (workload, nodes, urn, resource) => {
+    eachProgramWorkload(program, (workload, nodes, resource) => {
+      const { urn } = resource;
       const { subject, placement, podSpec } = workload;
       // The device plugin requests no GPU.
       if (placement === "gpu") return;

@@ -1,12 +1,10 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { textOrEmpty, valueAt } from "../../../config/base/values";
-import { shownResource } from "../../engine/namedResource";
 import { contentRule } from "../../engine/contentRule";
 import { isNodeMachine, isOfHybrid } from "../../read/ancestry";
-import { insideOf } from "../../read/contents/inside";
 import { eachObject, type KubernetesObject } from "../../read/kubernetesObjects";
-import { type Release, releaseOf } from "../../read/releases";
+import { type Release, releaseOf, subjectOf } from "../../read/releases";
 import { patchedPath, unreadInObject, unreadInResource } from "../../read/unreadSources";
 import { manifestWorkloads, mariaDbJobs } from "../../read/workloads";
 import { checkEach } from "../../engine/unknown";
@@ -112,10 +110,7 @@ export const placementIsChecked = contentRule(
 
       const reason =
         unreadInResource(resource) ?? secondSelector(release) ?? changeOfMachine(resource);
-      if (reason !== undefined) {
-        const subject = (insideOf(resource) ?? release)?.subject ?? shownResource(resource);
-        reportUnchecked(subject, reason);
-      }
+      if (reason !== undefined) reportUnchecked(subjectOf(resource), reason);
       eachObject(resource, (manifest) => {
         const objectReason = unreadObject(manifest, resource);
         if (objectReason !== undefined) reportUnchecked(manifest.subject, objectReason);

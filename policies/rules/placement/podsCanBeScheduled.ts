@@ -81,7 +81,7 @@ export const podsCanBeScheduled = contentRule(
   (program, _settings, report) => {
     if (!createsNodes(program.inputs)) return;
     const patchedLabels = patchedNodeLabels(program);
-    eachProgramWorkload(program, (workload, nodes, urn) => {
+    eachProgramWorkload(program, (workload, nodes, { urn }) => {
       const { subject, kind, podSpec, keyOf } = workload;
       // A DaemonSet runs on as many nodes as match, which may be none.
       if (kind === "DaemonSet") return;

@@ -9,7 +9,7 @@ import {
 import { shareHostPaths } from "../../../config/model/storage/machineShares";
 import { nameList } from "../../engine/nameList";
 import { type Report, resourceRule, type Settings } from "../../engine/rule";
-import { collectUnknowns } from "../../engine/unknown";
+import { checkEach, collectUnknowns } from "../../engine/unknown";
 import { elementReaders, toStrings, toText, valueAt } from "../../../config/base/values";
 import { eachContainer, eachWorkload, type Workload } from "../../read/workloads";
 
@@ -84,16 +84,14 @@ function checkPod(
         if (valueAt(spec, "securityContext", "privileged") === true && !isAllowed) {
           found(`container '${container}' is privileged`, "no privileged container");
         }
-        collectUnknowns(
-          elementReaders(valueAt(spec, "ports")).map((read) => () => {
-            const port = valueAt(read(), "hostPort");
-            if (port === undefined || isOwn || isDeclared("hostPorts")) return;
-            const { hostPortNamespaces: namespaces } = settings;
-            if (namespaces.length > 0 && namespaces.includes(workload.namespace())) return;
-            const actual = `container '${container}' uses port ${toText(port)} of its node`;
-            found(actual, "no host port");
-          }),
-        );
+        checkEach(elementReaders(valueAt(spec, "ports")), (read) => {
+          const port = valueAt(read(), "hostPort");
+          if (port === undefined || isOwn || isDeclared("hostPorts")) return;
+          const { hostPortNamespaces: namespaces } = settings;
+          if (namespaces.length > 0 && namespaces.includes(workload.namespace())) return;
+          const actual = `container '${container}' uses port ${toText(port)} of its node`;
+          found(actual, "no host port");
+        });
       });
     },
   ]);

@@ -3,7 +3,7 @@ import { repositoryOf } from "../../read/images";
 import { eachObject } from "../../read/kubernetesObjects";
 import { listAt } from "../../../config/base/lists";
 import { type Report, resourceRule } from "../../engine/rule";
-import { collectUnknowns } from "../../engine/unknown";
+import { checkEach, collectUnknowns } from "../../engine/unknown";
 import { elementReaders, formatJson, valueAt } from "../../../config/base/values";
 import { eachContainer, eachWorkload } from "../../read/workloads";
 
@@ -46,26 +46,22 @@ function checkServices(resource: ResourceValidationArgs, port: number, report: R
       report({ subject: manifest.subject, actual, expected: "the proxy's port" });
     }
     if (kind === "Service") {
-      collectUnknowns(
-        elementReaders(valueAt(object, "spec", "ports")).map((read) => () => {
-          const own = read();
-          const target = valueAt(own, "targetPort") ?? valueAt(own, "port");
-          if (target !== port && target !== String(port) && target !== "ollama") return;
-          const actual = `leads to the model server's port ${formatJson(target)}`;
-          report({ subject: manifest.subject, actual, expected: "the proxy's port" });
-        }),
-      );
+      checkEach(elementReaders(valueAt(object, "spec", "ports")), (read) => {
+        const own = read();
+        const target = valueAt(own, "targetPort") ?? valueAt(own, "port");
+        if (target !== port && target !== String(port) && target !== "ollama") return;
+        const actual = `leads to the model server's port ${formatJson(target)}`;
+        report({ subject: manifest.subject, actual, expected: "the proxy's port" });
+      });
     }
     if (!/^(?:HTTP|GRPC|TLS|TCP)Route$/.test(kind)) return;
-    collectUnknowns(
-      elementReaders(valueAt(object, "spec", "rules")).map((read) => () => {
-        for (const backend of elementReaders(valueAt(read(), "backendRefs"))) {
-          if (valueAt(backend(), "port") !== port) continue;
-          const actual = `leads to the model server's port ${port}`;
-          report({ subject: manifest.subject, actual, expected: "the proxy's port" });
-        }
-      }),
-    );
+    checkEach(elementReaders(valueAt(object, "spec", "rules")), (read) => {
+      for (const backend of elementReaders(valueAt(read(), "backendRefs"))) {
+        if (valueAt(backend(), "port") !== port) continue;
+        const actual = `leads to the model server's port ${port}`;
+        report({ subject: manifest.subject, actual, expected: "the proxy's port" });
+      }
+    });
   });
 }
 

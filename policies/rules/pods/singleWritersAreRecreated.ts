@@ -20,7 +20,7 @@ export const singleWritersAreRecreated = programRule(
     thresholds: {},
   },
   (program, _settings, report) => {
-    eachProgramWorkload(program, (workload, _nodes, urn) => {
+    eachProgramWorkload(program, (workload, _nodes, { urn }) => {
       const { subject, kind, spec, replicas, keyOf } = workload;
       if (kind !== "Deployment") return;
       // Each pod has its own ephemeral volume.

@@ -3,7 +3,7 @@ import { eachLiteral, holdsCredential, isCredentialName } from "../../read/liter
 import { isSecretAt } from "../../engine/readOnce";
 import { releaseOf } from "../../read/releases";
 import { resourceRule } from "../../engine/rule";
-import { collectUnknowns } from "../../engine/unknown";
+import { checkEach, collectUnknowns } from "../../engine/unknown";
 import { referencesIn } from "../../../config/model/apps/variables";
 import { elementReaders, isRecord, toStrings, toText, valueAt } from "../../../config/base/values";
 import { eachContainer, eachWorkload } from "../../read/workloads";
@@ -36,13 +36,11 @@ export const credentialsAreNotLiterals = resourceRule(
           if (manifest.kind !== "ConfigMap") return;
           const data = valueAt(manifest.object, "data");
           if (!isRecord(data)) return;
-          collectUnknowns(
-            Object.keys(data).map((key) => () => {
-              const text = String(data[key]);
-              if (text === "" || !(isCredentialName(key) || holdsCredential(key, text))) return;
-              found(manifest.subject, `data.${key}`);
-            }),
-          );
+          checkEach(Object.keys(data), (key) => {
+            const text = String(data[key]);
+            if (text === "" || !(isCredentialName(key) || holdsCredential(key, text))) return;
+            found(manifest.subject, `data.${key}`);
+          });
         });
       },
       () => {
@@ -51,20 +49,18 @@ export const credentialsAreNotLiterals = resourceRule(
           eachContainer(podSpec, ({ name: container, container: spec }) => {
             /** The variables so far whose values come from elsewhere, in whole or in part. */
             const referred = new Set<string>();
-            collectUnknowns(
-              elementReaders(valueAt(spec, "env")).map((read) => () => {
-                const variable = read();
-                const key = String(valueAt(variable, "name"));
-                if (valueAt(variable, "valueFrom") !== undefined) referred.add(key);
-                if (!isCredentialName(key) && referred.size === 0) return;
-                const value = valueAt(variable, "value");
-                if (value === undefined || value === "") return;
-                if (referencesIn(toText(value)).some((reference) => referred.has(reference)))
-                  referred.add(key);
-                if (referred.has(key) || !isCredentialName(key)) return;
-                found(subject, `variable ${key} of container '${container}'`);
-              }),
-            );
+            checkEach(elementReaders(valueAt(spec, "env")), (read) => {
+              const variable = read();
+              const key = String(valueAt(variable, "name"));
+              if (valueAt(variable, "valueFrom") !== undefined) referred.add(key);
+              if (!isCredentialName(key) && referred.size === 0) return;
+              const value = valueAt(variable, "value");
+              if (value === undefined || value === "") return;
+              if (referencesIn(toText(value)).some((reference) => referred.has(reference)))
+                referred.add(key);
+              if (referred.has(key) || !isCredentialName(key)) return;
+              found(subject, `variable ${key} of container '${container}'`);
+            });
           });
         });
       },
@@ -82,13 +78,11 @@ export const credentialsAreNotLiterals = resourceRule(
         const subject = `'${name}' (${type})`;
         const literals = type === "hybrid:app:App" ? toStrings(props["literals"]) : [];
         for (const key of literals.filter(isCredentialName)) found(subject, `variable ${key}`);
-        collectUnknowns(
-          Object.keys(props).map((key) => () => {
-            eachLiteral({ [key]: props[key] as unknown }, (path) => {
-              found(subject, path);
-            });
-          }),
-        );
+        checkEach(Object.keys(props), (key) => {
+          eachLiteral({ [key]: props[key] as unknown }, (path) => {
+            found(subject, path);
+          });
+        });
       },
     ]);
   },

@@ -166,13 +166,13 @@ function isHomeDriver(resource: ResourceValidationArgs): boolean {
 
 function checkHomeDrivers(program: Program, report: Report): void {
   const drivers = program.inputs.filter(isHomeDriver);
-  eachProgramWorkload(program, ({ subject, podSpec, placement, keyOf }, nodes, urn, resource) => {
+  eachProgramWorkload(program, ({ subject, podSpec, placement, keyOf }, nodes, resource) => {
     if (!drivers.includes(resource) || placement !== "home") return;
     const elsewhere = eligibleNodes(podSpec, nodes).filter(({ site }) => site !== "home");
     if (elsewhere.length === 0) return;
     const actual = `may run on ${nodeList(elsewhere)}, which do not reach its API`;
     const fix = `set ${keyOf("nodeSelector")} {"hybrid.cluster/site": "home"}.`;
-    report({ subject, actual, expected: "site home only", fix, urn });
+    report({ subject, actual, expected: "site home only", fix, urn: resource.urn });
   });
 }
 
