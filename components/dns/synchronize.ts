@@ -15,14 +15,8 @@ import { isAddress } from "../../config/model/cluster/hostnames";
 import { placementOf } from "../../config/model/nodes/placement";
 import { planZones } from "../../config/model/dns/plan";
 import type { Settings } from "../../config/sections/settings";
-import { ApiError, type Call, type Connection } from "../kubernetes/connection";
-import {
-  findObject,
-  ignoreNotFound,
-  isLostRequest,
-  untilAnswered,
-  writeOnce,
-} from "../kubernetes/lostRequests";
+import { ApiError, type Call, type Connection, ignoreNotFound } from "../kubernetes/connection";
+import { findObject, isLostRequest, untilAnswered, writeOnce } from "../kubernetes/lostRequests";
 import { dnsNamespace } from "./names";
 import { recordObjectName, zoneApiVersion } from "./zoneObjects";
 import { apiJobSpec, zonesUrl } from "./zoneSigning";

@@ -4,7 +4,7 @@ import type { Secret } from "../../config/base/kubernetes/kinds/builtIn";
 import type { LastingKey } from "../../config/deployed/changes/changedKeys";
 import { mayConnectTo } from "../../config/base/pulumi/simulatedRun";
 import type { ClusterProvider } from "../kubernetes/clusterProvider";
-import { ignoreNotFound } from "../kubernetes/lostRequests";
+import { ignoreNotFound } from "../kubernetes/connection";
 
 type Place = LastingKey["secret"];
 

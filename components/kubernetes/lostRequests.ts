@@ -1,6 +1,12 @@
 import type { JsonObject } from "../../config/base/json";
 import { poll } from "../../config/base/wait";
-import { ApiError, type Call, type Connection, isNotFound, UnreachableError } from "./connection";
+import {
+  ApiError,
+  type Call,
+  type Connection,
+  ignoreNotFound,
+  UnreachableError,
+} from "./connection";
 
 /* How a hook outlasts a lost request outside of its waits. The API server may have executed such a request. */
 
@@ -28,11 +34,6 @@ export const untilAnswered = <T>(step: () => Promise<T>): Promise<T> =>
       throw error;
     },
   });
-
-/** For `catch`: a missing object is no error. */
-export function ignoreNotFound(error: unknown): undefined {
-  if (!isNotFound(error)) throw error;
-}
 
 /** The object at a path; undefined if there is none. The caller names the kind. */
 export async function findObject(api: Api, path: string): Promise<JsonObject | undefined> {

@@ -1,6 +1,6 @@
+import { ignoreNotFound } from "../../../components/kubernetes/connection";
 import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { ClusterWork } from "../../stack/cluster/application";
-import { ignoreMissing } from "../../stack/cluster/cluster";
 import { annotationOf, nameOf, storageClassOf } from "../../stack/cluster/objects";
 import { removeAndWait, waitUntilGone } from "../../stack/cluster/waits";
 import { twinOf } from "../../stack/vendors/diskIdentity";
@@ -31,7 +31,7 @@ function leftoverOf(
   const size = (volume.spec?.capacity?.["storage"] ?? "").replace(/(?<=\d)([KMGT]i)$/, " $1B");
   const what = `volume ${claim} (${size}, ${storageClassOf(volume)})`;
   const setPolicy = (persistentVolumeReclaimPolicy: "Retain" | "Delete"): Promise<unknown> =>
-    context.cluster.patch(path, { spec: { persistentVolumeReclaimPolicy } }).catch(ignoreMissing);
+    context.cluster.patch(path, { spec: { persistentVolumeReclaimPolicy } }).catch(ignoreNotFound);
   if (twin !== undefined) {
     return {
       what: `${what}, without its disk, which the volume ${nameOf(twin)} also uses`,

@@ -1,7 +1,7 @@
+import { ignoreNotFound } from "../../../components/kubernetes/connection";
 import { type Json, type JsonObject, mergeJson, objectAt } from "../../../config/base/json";
 import type { Service } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
-import { ignoreMissing } from "../../stack/cluster/cluster";
 import { nameOf, namespaceOf, uidOf } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";
 
@@ -89,5 +89,5 @@ export async function createIfMissing(context: InCluster, manifest: Manifest): P
 
 /** Changes fields of an object, if it exists. */
 export async function patch({ cluster }: InCluster, path: string, body: JsonObject): Promise<void> {
-  await cluster.patch(path, body, { fieldManager: restoreManager }).catch(ignoreMissing);
+  await cluster.patch(path, body, { fieldManager: restoreManager }).catch(ignoreNotFound);
 }

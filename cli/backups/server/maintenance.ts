@@ -1,4 +1,4 @@
-import type { Connection } from "../../../components/kubernetes/connection";
+import { type Connection, ignoreNotFound } from "../../../components/kubernetes/connection";
 import { backupNamespace, maintenanceName } from "../../../config/model/backups/server";
 import { objectAt, objectsAt } from "../../../config/base/json";
 import type {
@@ -7,7 +7,6 @@ import type {
   Job,
   Pod,
 } from "../../../config/base/kubernetes/kinds/builtIn";
-import { ignoreMissing } from "../../stack/cluster/cluster";
 import { annotationOf, labelOf, nameOf } from "../../stack/cluster/objects";
 
 type Requests = Pick<Connection, "ask">;
@@ -48,7 +47,7 @@ export const lastEndOf = (jobs: readonly Job[], cronJob: string) =>
 export const maintenanceCronJob = (connection: Requests): Promise<CronJob | undefined> =>
   connection
     .ask({ method: "GET", path: `${batch}/cronjobs/${maintenanceName}` })
-    .then(objectAt, ignoreMissing);
+    .then(objectAt, ignoreNotFound);
 
 const jobNameLabel = "batch.kubernetes.io/job-name";
 

@@ -1,4 +1,5 @@
 import { hostname } from "node:os";
+import { ignoreNotFound } from "../../../components/kubernetes/connection";
 import { nodeInstaller } from "../../../components/talos/installer";
 import { versionKeys } from "../../../config/deployed/state/versions";
 import type { Settings } from "../../../config/sections/settings";
@@ -11,7 +12,6 @@ import {
   type UpgradeStep,
   type UpgradeTarget,
 } from "../../deploy/nodes/upgradeSteps";
-import { ignoreMissing } from "../../stack/cluster/cluster";
 import { isDeadLocalProcess } from "../../stack/state/lock";
 import { refuseUpgrade } from "./refusals";
 
@@ -76,7 +76,7 @@ export async function abandon(context: NodeContext, journal: Journal): Promise<v
   if (holder?.host === hostname())
     refuseUpgrade(earlierRunRefusals(progress, target, context.command));
   if (step?.part === "talos") {
-    await uncordon(context, step.node).catch(ignoreMissing);
+    await uncordon(context, step.node).catch(ignoreNotFound);
   }
   await journal.remove();
   context.progress.say(

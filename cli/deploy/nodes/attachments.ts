@@ -1,10 +1,11 @@
 import { createHash } from "node:crypto";
+import { ignoreNotFound } from "../../../components/kubernetes/connection";
 import { FixableError } from "../../../config/base/fixableError";
 import type { Site } from "../../../config/sections/settings";
 import { siteLabelKey } from "../../../config/base/kubernetes/siteLabel";
 import { NotYet } from "../../base/wait";
 import { type Difference, foreignFix, isForeign } from "../../health/doctor/attachments";
-import { type Cluster, ignoreMissing } from "../../stack/cluster/cluster";
+import type { Cluster } from "../../stack/cluster/cluster";
 import {
   attachedVolumeOf,
   attachmentsPath,
@@ -29,7 +30,7 @@ import { talosctl } from "./programs";
 const release = (cluster: Cluster, name: string): Promise<unknown> =>
   cluster
     .patch(`${attachmentsPath}/${name}`, { metadata: { finalizers: null } })
-    .catch(ignoreMissing);
+    .catch(ignoreNotFound);
 
 /** Deletes a VolumeAttachment, and leaves its disk where it is. */
 export async function forgetAttachment(cluster: Cluster, name: string): Promise<void> {

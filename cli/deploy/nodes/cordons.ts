@@ -1,7 +1,7 @@
+import { ignoreNotFound } from "../../../components/kubernetes/connection";
 import type { Node } from "../../../config/base/kubernetes/kinds/builtIn";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import { NotYet, WaitTimeoutError } from "../../base/wait";
-import { ignoreMissing } from "../../stack/cluster/cluster";
 import { isCordoned, labelOf, nameOf, nodeNameOf } from "../../stack/cluster/objects";
 import type { NodeContext } from "./context";
 import { type Instances, listInstances } from "./postgres";
@@ -79,10 +79,10 @@ export async function cordonNodes(
     const name = nameOf(node);
     if (nodeNames.includes(name)) {
       if (!isCordoned(node) || purposeOf(node) === forStandby)
-        await setCordon(context, name, purpose).catch(ignoreMissing);
+        await setCordon(context, name, purpose).catch(ignoreNotFound);
     } else if (standbyNodes.includes(name) && !isCordoned(node)) {
       context.progress.say(`  cordoning ${name} too, so that its PostgreSQL standby stays one`);
-      await setCordon(context, name, forStandby).catch(ignoreMissing);
+      await setCordon(context, name, forStandby).catch(ignoreNotFound);
     }
   }
 }

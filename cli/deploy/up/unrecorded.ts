@@ -1,4 +1,8 @@
-import { type Connection, UnreachableError } from "../../../components/kubernetes/connection";
+import {
+  type Connection,
+  ignoreNotFound,
+  UnreachableError,
+} from "../../../components/kubernetes/connection";
 import { type Json, type JsonObject, numberAt, objectsAt, textAt } from "../../../config/base/json";
 import type { Secret } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
@@ -7,7 +11,6 @@ import type { ExportedState, StateResource } from "../../../config/base/pulumi/s
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { mayConnectTo } from "../../../config/base/pulumi/simulatedRun";
 import { once } from "../../base/once";
-import { ignoreMissing } from "../../stack/cluster/cluster";
 import { createdAt, labelOf, nameOf, namespaceOf, uidOf } from "../../stack/cluster/objects";
 import { isRepeated } from "../../stack/state/stateEdits";
 import type { Plan } from "../guard/plan";
@@ -50,7 +53,7 @@ export const describeResource = ({ type, id = "" }: StateResource): string =>
 /** Lists the metadata of all objects of a kind, such as `apps/v1 Deployment`, with one request. */
 function metadataLists(cluster: Cluster): (kind: string) => Promise<readonly KubernetesObject[]> {
   const get = (path: string, accept?: string) =>
-    cluster.ask({ method: "GET", path, accept }).catch(ignoreMissing);
+    cluster.ask({ method: "GET", path, accept }).catch(ignoreNotFound);
   const discover = once((path: string) => get(path));
   return once(async (key: string) => {
     const [apiVersion = "", kind] = key.split(" ");

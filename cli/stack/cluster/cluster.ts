@@ -4,6 +4,7 @@ import {
   ApiError,
   type Call,
   type Connection,
+  ignoreNotFound,
   isNotFound,
 } from "../../../components/kubernetes/connection";
 import { fieldManager } from "../../../config/base/kubernetes/fieldManager";
@@ -44,11 +45,6 @@ interface Means {
 /** A JSON patch addresses list items by position, so a second one can hit another item. */
 const isRepeatable = ({ method, contentType }: Call): boolean =>
   method !== "POST" && contentType !== "application/json-patch+json";
-
-/** For `catch`: a missing object is no error. */
-export function ignoreMissing(error: unknown): undefined {
-  if (!isNotFound(error)) throw error;
-}
 
 /**
  * The Kubernetes API of a stack. The first request proves the cluster's identity, and fails at once if no API server
@@ -105,7 +101,7 @@ export class Cluster {
 
   /** The object at a path; undefined if there is none. */
   public async find(path: string, query: Call["query"] = {}): Promise<JsonObject | undefined> {
-    const object = await this.ask({ method: "GET", path, query }).catch(ignoreMissing);
+    const object = await this.ask({ method: "GET", path, query }).catch(ignoreNotFound);
     return object as JsonObject | undefined;
   }
 
@@ -122,7 +118,7 @@ export class Cluster {
 
   /** Starts the deletion of an object, if it exists. @param body its `DeleteOptions` */
   public async remove(path: string, body?: JsonObject): Promise<void> {
-    await this.ask({ method: "DELETE", path, ...(body && { body }) }).catch(ignoreMissing);
+    await this.ask({ method: "DELETE", path, ...(body && { body }) }).catch(ignoreNotFound);
   }
 
   /**

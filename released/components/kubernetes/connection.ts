@@ -1,1 +1,7 @@
-export * from "../../../components/kubernetes/connection";
+export {
+  ApiError,
+  type Call,
+  Connection,
+  isNotFound,
+  UnreachableError,
+} from "../../../components/kubernetes/connection";
