@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { readHardware } from "../../components/machines/own/hardware";
 import { PassphraseCipher } from "../../config/base/secrets/passphraseCipher";
 import { run, type RunOptions, type RunResult } from "../../config/base/processes";
-import { simulatedVariable } from "../../config/base/pulumi/simulatedRun";
+import { isSimulated } from "../../config/base/pulumi/simulatedRun";
 import type { Streams } from "./terminal/terminal";
 import { ensureTools } from "./tools/ensureTools";
 import { ensurePlugins } from "./tools/plugins";
@@ -54,6 +54,5 @@ export const thisMachine: Machine = {
   readHardware: (...args) => readHardware(...args),
   // Simulated nodes register nowhere. A drill with real Talos has a service of its own.
   mayAskDiscovery: ({ hostname }) =>
-    !(simulatedVariable in process.env) ||
-    ("HYBRID_REAL_TALOS" in process.env && !/\btalos\.dev\.?$/.test(hostname)),
+    !isSimulated() || ("HYBRID_REAL_TALOS" in process.env && !/\btalos\.dev\.?$/.test(hostname)),
 };

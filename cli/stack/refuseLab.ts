@@ -1,10 +1,9 @@
-import { simulatedVariable } from "../../config/base/pulumi/simulatedRun";
+import { isSimulated } from "../../config/base/pulumi/simulatedRun";
 import { UsageError } from "../base/command/exitCodes";
 import { labStack } from "./selectStack";
 
 /** Whether a command has the stack of the lab, but neither its state nor its simulated vendors. */
-export const isOutsideItsLab = (stack: string): boolean =>
-  stack === labStack && !(simulatedVariable in process.env);
+export const isOutsideItsLab = (stack: string): boolean => stack === labStack && !isSimulated();
 
 /**
  * Only the programs of the lab have its state and its simulated vendors. Another command would contact the real ones.

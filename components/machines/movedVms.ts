@@ -4,7 +4,7 @@ import * as proxmox from "@bpg/pulumi-proxmoxve";
 import * as pulumi from "@pulumi/pulumi";
 import { type Json, numberAt, textAt } from "../../config/base/json";
 import { reportFact } from "../../config/base/pulumi/runFacts";
-import { simulatedVariable } from "../../config/base/pulumi/simulatedRun";
+import { isSimulated } from "../../config/base/pulumi/simulatedRun";
 import { resourceHook } from "../run/hooks";
 
 const connectMilliseconds = 3_000;
@@ -37,7 +37,7 @@ export async function listVms(
   endpoint: string,
   parent: pulumi.Resource,
 ): Promise<readonly ListedVm[]> {
-  if (process.env[simulatedVariable] === undefined) await checkConnection(endpoint);
+  if (!isSimulated()) await checkConnection(endpoint);
   return (await proxmox.getVmsLegacy({ tags: [clusterName] }, { parent })).vms;
 }
 

@@ -2,7 +2,7 @@
 import * as proxmox from "@bpg/pulumi-proxmoxve";
 import * as pulumi from "@pulumi/pulumi";
 import { messageOf } from "../../config/base/messageOf";
-import { simulatedVariable } from "../../config/base/pulumi/simulatedRun";
+import { isSimulated } from "../../config/base/pulumi/simulatedRun";
 import { isRepair } from "../../config/checks/common/tolerance";
 import {
   checkByHand,
@@ -19,8 +19,6 @@ interface HostGpu {
   readonly host: string;
   readonly endpoint: string;
 }
-
-const isSimulated = (): boolean => process.env[simulatedVariable] !== undefined;
 
 async function askHost(
   { gpu, host, endpoint }: HostGpu,

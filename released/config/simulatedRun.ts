@@ -1,1 +1,1 @@
-export * from "../../config/base/pulumi/simulatedRun";
+export { mayConnectTo, simulatedVariable } from "../../config/base/pulumi/simulatedRun";

@@ -1,4 +1,4 @@
-import { simulatedVariable } from "../../../config/base/pulumi/simulatedRun";
+import { isSimulated } from "../../../config/base/pulumi/simulatedRun";
 import { oldestOf, talosctlFor, talosReleaseOf } from "../../../config/base/versions";
 import { install } from "./install";
 import { type Installation, UnavailableToolError } from "./installation";
@@ -7,14 +7,13 @@ import { newerEtcdutl, newerTalosctl, toolOf } from "./recipes";
 /*
  * The tools that follow the Talos of a cluster. Before and after an upgrade, the stack file and the state can name
  * different releases, so each function takes all of them.
+ *
+ * Simulated nodes accept the tools that can be built from source, whichever Talos they report.
  */
-
-/** Simulated nodes accept the tools that can be built from source, whichever Talos they report. */
-export const hasSimulatedNodes = (): boolean => simulatedVariable in process.env;
 
 /** The talosctl that commands install, and the oldest that they accept. It also serves older nodes. */
 export const requiredTalosctl = (...talosVersions: readonly string[]): string =>
-  hasSimulatedNodes() ? talosctlFor() : talosctlFor(...talosVersions);
+  isSimulated() ? talosctlFor() : talosctlFor(...talosVersions);
 
 export async function installTalosctl(
   talosVersions: readonly string[],
@@ -38,6 +37,6 @@ export function installEtcdutl(
   talosVersions: readonly string[],
   installation: Installation,
 ): Promise<void> {
-  const release = hasSimulatedNodes() ? undefined : talosReleaseOf(oldestOf(talosVersions))?.etcd;
+  const release = isSimulated() ? undefined : talosReleaseOf(oldestOf(talosVersions))?.etcd;
   return install(release === undefined ? toolOf("etcdutl") : newerEtcdutl(release), installation);
 }

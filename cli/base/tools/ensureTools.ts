@@ -1,10 +1,11 @@
 import path from "node:path";
+import { isSimulated } from "../../../config/base/pulumi/simulatedRun";
 import { projectDirectory } from "../../../config/base/root";
 import { newestTalos } from "../../../config/base/versions";
 import { isInsideLab } from "../lab/insideLab";
 import { Progress } from "../terminal/progress";
 import { shellWord } from "../terminal/shell";
-import { hasSimulatedNodes, installEtcdutl, installTalosctl } from "./clusterTools";
+import { installEtcdutl, installTalosctl } from "./clusterTools";
 import { install } from "./install";
 import { type ToolName, toolOf } from "./recipes";
 
@@ -58,7 +59,7 @@ export async function ensureTools(
   for (const name of names) if (!followsTalos(name)) await install(toolOf(name), installation);
   putOnPath();
   for (const name of names.filter(followsTalos)) {
-    const versions = hasSimulatedNodes() ? [] : await talosVersions?.();
+    const versions = isSimulated() ? [] : await talosVersions?.();
     await followingTalos[name](versions ?? [newestTalos], installation);
   }
 }

@@ -6,7 +6,7 @@ import { FixableError } from "../../../config/base/fixableError";
 import { messageOf } from "../../../config/base/messageOf";
 import { pulumiHome } from "../../../config/base/pulumi/home";
 import { runPulumi } from "../../../config/base/pulumi/process";
-import { simulatedVariable } from "../../../config/base/pulumi/simulatedRun";
+import { isSimulated } from "../../../config/base/pulumi/simulatedRun";
 import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
 import { DownloadError, downloadFile, urlOf } from "./download";
 import type { Installation } from "./installation";
@@ -91,7 +91,7 @@ function failureText(subject: string, error: unknown): string {
 
 /** Installs the missing provider plugins. After a failure, it goes on with the others. */
 export async function installPlugins(context: Context): Promise<readonly PluginFailure[]> {
-  if (simulatedVariable in process.env || process.env["RELEASES"] === "off") return [];
+  if (isSimulated() || process.env["RELEASES"] === "off") return [];
   const missing = pluginNames.filter((name) => !isInstalled(name));
   const failures: PluginFailure[] = [];
   for (const [index, name] of missing.entries()) {

@@ -1,6 +1,9 @@
 /** Environment variable of an engine with simulated vendors. The endpoints of its stack file do not exist. */
 export const simulatedVariable = "HYBRID_SIMULATED_VENDORS";
 
+/** Whether this process runs with simulated vendors and nodes. */
+export const isSimulated = (): boolean => process.env[simulatedVariable] !== undefined;
+
 /** Whether the program may connect to a URL. Simulated nodes exist only on loopback addresses. */
 export const mayConnectTo = (url: string): boolean =>
-  process.env[simulatedVariable] === undefined || new URL(url).hostname.startsWith("127.");
+  !isSimulated() || new URL(url).hostname.startsWith("127.");
