@@ -22,6 +22,7 @@ import { namespaceOwners } from "../../../config/model/cluster/installedParts";
 import type { Settings } from "../../../config/sections/settings";
 import { sharesNamespace } from "../../../config/sections/sharedStorage";
 import { savedNameIn } from "../../../config/model/storage/sharedVolume";
+import { uniqueBy } from "../../base/uniqueBy";
 import { findClaims } from "../data/claims/search";
 import { nearestBackup } from "../data/selection";
 import { timeText } from "../data/text";
@@ -227,7 +228,7 @@ function undeclared(
       ? [{ kind: "dump", name: cluster }]
       : [];
   });
-  return [...new Map(parts.map((part) => [partTitle(part), part])).values()];
+  return uniqueBy(parts, partTitle);
 }
 
 /** What one namespace gets back, and what it has lost without a backup. @throws Error if a backup is not readable */

@@ -8,6 +8,7 @@ import {
   isTemporaryCluster,
   namespace as databaseNamespace,
 } from "../../../features/postgres/databases";
+import { uniqueBy } from "../../base/uniqueBy";
 import { scratchClaim } from "../data/testRecord";
 import { lastUntil, readSealed, timedFiles } from "../loss/files";
 import { type BucketContext, clusterOf, type ClusterStorage } from "../loss/loss";
@@ -96,8 +97,8 @@ export async function formerStorage(
   const files = await timedFiles(context, backupFolder(context.settings, "objects"), objectsSuffix);
   const backup = lastUntil(files, at);
   const saved = storageIn(backup ? await savedObjects(context, backup.id) : new Map());
-  const claims = [...claimsOfProgram(resources), ...saved.claims]
-    .toSorted((a, b) => createdAt(a).localeCompare(createdAt(b)))
-    .map((claim) => [qualifiedName(claim), claim] as const);
-  return { ...saved, claims: [...new Map(claims).values()], backup };
+  const claims = [...claimsOfProgram(resources), ...saved.claims].toSorted((a, b) =>
+    createdAt(a).localeCompare(createdAt(b)),
+  );
+  return { ...saved, claims: uniqueBy(claims, qualifiedName), backup };
 }

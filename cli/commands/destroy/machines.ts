@@ -1,5 +1,6 @@
 import { isOwnMachine } from "../../../config/model/nodes/topology";
 import type { NodeSettings } from "../../../config/sections/settings";
+import { uniqueBy } from "../../base/uniqueBy";
 import { NotYet } from "../../base/wait";
 import { type Destruction, remainsIn } from "../../stack/state/destruction";
 import type { StackContext } from "../../stack/context";
@@ -29,7 +30,7 @@ export async function machinesIn(
   );
   const deployed = (await Promise.all(found)).flat();
   const all = [...remainsIn(resources).unresetMachines, ...deployed];
-  return [...new Map(all.map((machine) => [machine.mac, machine])).values()];
+  return uniqueBy(all, ({ mac }) => mac);
 }
 
 export async function silentMachines(

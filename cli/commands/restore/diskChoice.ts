@@ -4,6 +4,7 @@ import { type ClusterStorage, clusterOf, type Loss } from "../../backups/loss/lo
 import type { UndecidedDisk } from "../../backups/loss/record";
 import type { MomentOptions } from "../../backups/recovery/moments";
 import { diskTitle } from "../../backups/recovery/offeredDisks";
+import { uniqueBy } from "../../base/uniqueBy";
 import { findNamed, namespaceOf, qualifiedName, storageClassOf } from "../../stack/cluster/objects";
 import type { DiskChoice, DiskFates } from "./disks";
 import type { Namesake } from "./namesakes";
@@ -62,7 +63,8 @@ export async function chooseDisks(
   confirm: MomentOptions["confirm"],
 ): Promise<ChosenDisks> {
   const [lostClaims, volumes] = [[...fates.lostClaims], [...fates.volumes]];
-  const [undecided, changes] = [new Array<UndecidedDisk>(), new Map<string, Change>()];
+  const undecided: UndecidedDisk[] = [];
+  const changes = new Map<string, Change>();
   for (const choice of fates.choices) {
     const answer = confirm && (await askAbout(choice, confirm));
     if (answer === undefined) undecided.push(undecidedDisk(choice, storage));
@@ -91,7 +93,7 @@ export function withUndecided(
   ): readonly Kind[] => {
     const added = undecided.map(objectOf).filter((object) => object !== undefined);
     const all = replaces ? [...own, ...added] : [...added, ...own];
-    return [...new Map(all.map((object) => [qualifiedName(object), object])).values()];
+    return uniqueBy(all, qualifiedName);
   };
   return {
     ...storage,

@@ -1,3 +1,5 @@
+import { uniqueBy } from "../../base/uniqueBy";
+
 /** A time in which a voting member of etcd is unavailable. */
 export interface Outage {
   /** Name of the control plane. */
@@ -37,9 +39,7 @@ const maximumSearched = 16;
 
 /** The largest group of members that can be unavailable at the same time. */
 export function largestOverlap(outages: readonly Outage[], isAfter: IsAfter): readonly Outage[] {
-  if (outages.length > maximumSearched) {
-    return [...new Map(outages.map((outage) => [outage.voter, outage])).values()];
-  }
+  if (outages.length > maximumSearched) return uniqueBy(outages, ({ voter }) => voter);
   const extend = (group: readonly Outage[], rest: readonly Outage[]): readonly Outage[] =>
     rest.reduce<readonly Outage[]>((largest, next, index) => {
       const overlaps = group.every(

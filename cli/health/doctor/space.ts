@@ -12,6 +12,7 @@ import { parseQuantity } from "../../../config/base/quantity";
 import type { Settings } from "../../../config/sections/settings";
 import { groupBy } from "../../base/groupBy";
 import { UnavailableError } from "../../base/unavailableError";
+import { uniqueBy } from "../../base/uniqueBy";
 import { phaseOf, qualifiedName, requestedSize } from "../../stack/cluster/objects";
 import { type Check, type CheckContext, type Finding, ok, unknown, warning } from "../checks/check";
 import { deployedCluster } from "./deployedCluster";
@@ -145,7 +146,7 @@ export function imageFindings(settings: Settings): readonly Finding[] {
       "give the node a larger disk, or move applications to another node (docs/runbooks/alerts.md#diskfillsup). Lower 'localPathGiB' only before the node is deployed",
     );
   });
-  return [...new Map(findings.toReversed().map((finding) => [finding.subject, finding])).values()];
+  return uniqueBy(findings.toReversed(), ({ subject }) => subject);
 }
 
 /** Warns of volumes that their datastore cannot hold, and of images that a node cannot. */

@@ -9,6 +9,7 @@ import type {
 import type { PostgresCluster } from "../../../config/base/kubernetes/kinds/cloudNativePg";
 import { databaseLabel } from "../../../config/model/cluster/claimBackups";
 import { sum } from "../../../config/base/sum";
+import { uniqueBy } from "../../base/uniqueBy";
 import {
   conditionOf,
   controllerOf,
@@ -223,9 +224,7 @@ export function healthOf(
   problemsOf = (workload: Workload): readonly Problem[] => workloadProblems(context, workload),
 ): Health {
   const all = [...workloads.flatMap(problemsOf), ...more];
-  const problems = [
-    ...new Map(all.map((problem) => [`${problem.state} ${problem.cause}`, problem])).values(),
-  ];
+  const problems = uniqueBy(all, ({ state, cause }) => `${state} ${cause}`);
   const wantedPods = sum(workloads.map(({ wanted }) => wanted));
   return {
     readyPods: sum(

@@ -14,6 +14,7 @@ import type {
 import type { KubernetesObject } from "../../../../config/base/kubernetes/kinds/live";
 import type { Site } from "../../../../config/sections/settings";
 import { sharedStorageClass } from "../../../../config/sections/sharedStorage";
+import { uniqueBy } from "../../../base/uniqueBy";
 import {
   annotationOf,
   isDeleted,
@@ -103,5 +104,5 @@ export function findClaims(
         isBackedUp: true,
       };
     });
-  return [...new Map([...former, ...current].map((found) => [reportKeyOf(found), found])).values()];
+  return uniqueBy([...former, ...current], reportKeyOf);
 }

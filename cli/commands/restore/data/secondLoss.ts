@@ -3,6 +3,7 @@ import type { PersistentVolumeClaim } from "../../../../config/base/kubernetes/k
 import { claimOfVolume, type Loss } from "../../../backups/loss/loss";
 import type { Manifest } from "../../../backups/loss/manifest";
 import { type LostPart, type Recovery, RestoreRecord } from "../../../backups/loss/record";
+import { uniqueBy } from "../../../base/uniqueBy";
 import { nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
 import { isSharedClaim } from "../../../backups/recovery/sharedExport";
 import { partTitle } from "../../../backups/recovery/text";
@@ -31,11 +32,6 @@ export function disksAfter<Fates extends Pick<Loss, "lostClaims" | "volumes">>(
   return { ...fates, lostClaims: [...fates.lostClaims, ...unfilled] };
 }
 
-/** Of two with the same key, the later one counts. */
-const unique = <Item>(all: readonly Item[], keyOf: (item: Item) => string): readonly Item[] => [
-  ...new Map(all.map((item) => [keyOf(item), item])).values(),
-];
-
 /** The volumes of both losses, whichever backup the owner chooses. */
 function withClaimsOf(all: readonly LostPart[], part: LostPart): LostPart {
   const claimsIn = (id?: string): readonly string[] => [
@@ -58,12 +54,12 @@ export function withUnfinished(
   const all = [...waiting, ...next.waiting];
   const wasUndecided = (earlier.undecidedDisks ?? []).map(({ claim }) => namespaceOf(claim));
   const pendingStores = [...stores, ...next.stores].map(({ name }) => name);
-  const joined = unique(all, ({ name }) => name).map((namespace) => {
+  const joined = uniqueBy(all, ({ name }) => name).map((namespace) => {
     const both = all.filter(({ name }) => name === namespace.name);
     const listed = both.flatMap((entry) => entry.parts);
     // The database gets its time after the choice.
     const isOpen = namespace.parts.some(({ isUndecided }) => isUndecided);
-    const parts = unique(listed, partTitle)
+    const parts = uniqueBy(listed, partTitle)
       .filter(({ kind }) => kind !== "database" || !isOpen)
       .map((part) => (part.claims ? withClaimsOf(listed, part) : part));
     // A database follows the time of the other parts.
@@ -82,7 +78,7 @@ export function withUnfinished(
     former: readonly Item[],
     own: readonly Item[],
   ): readonly Item[] =>
-    unique(
+    uniqueBy(
       [
         ...former.filter(({ object }) =>
           waiting.some(({ name }) => name === (namespaceOf(object) || nameOf(object))),
@@ -104,7 +100,7 @@ export function withUnfinished(
       ...earlier.volumes.filter((volume) => !judgedAgain.includes(claimOfVolume(volume))),
       ...next.volumes,
     ],
-    stores: unique([...stores, ...next.stores], ({ name }) => name),
+    stores: uniqueBy([...stores, ...next.stores], ({ name }) => name),
     waiting: joined,
     // A disk that the first restore has created is no survivor.
     withSurvivors: (next.withSurvivors ?? []).filter(

@@ -2,6 +2,7 @@ import { posix } from "node:path";
 import { text } from "node:stream/consumers";
 import { copyDirectory, volumeDirectory } from "../../../../../components/backup/snapshotScripts";
 import { numberAt, textAt, tryParseJson } from "../../../../../config/base/json";
+import { uniqueBy } from "../../../../base/uniqueBy";
 import type { Restic } from "./reader";
 
 /* The files of a snapshot, by the paths that the application knows. */
@@ -82,7 +83,7 @@ export async function branchesOf(
 ): Promise<readonly Branch[]> {
   const all = [...volumes, ...(await copiesOf(restic, id, volumes))];
   // The copy of a whole volume takes its place.
-  const sorted = [...new Map(all.map((branch) => [branch.path, branch])).values()].toSorted(
+  const sorted = uniqueBy(all, (branch) => branch.path).toSorted(
     (first, second) => first.path.length - second.path.length,
   );
   const above = sorted.findLast((branch) => isWithin(path, branch.path));
