@@ -3,7 +3,7 @@ import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/bui
 import type { ClusterWork } from "../../stack/cluster/application";
 import { annotationOf, nameOf, storageClassOf } from "../../stack/cluster/objects";
 import { removeAndWait, waitUntilGone } from "../../stack/cluster/waits";
-import { twinOf } from "../../stack/vendors/diskIdentity";
+import { provisionerAnnotation, twinOf } from "../../stack/vendors/diskIdentity";
 import type { Leftover, LeftoverSearch } from "./leftover";
 
 const volumesPath = "/api/v1/persistentvolumes";
@@ -13,7 +13,7 @@ export const claimInUse = "a pod still uses it, perhaps on a node that is down";
 
 /** No driver deletes a volume that was created by hand, such as an NFS export. */
 const isProvisioned = (volume: PersistentVolume): boolean =>
-  annotationOf(volume, "pv.kubernetes.io/provisioned-by") !== "";
+  annotationOf(volume, provisionerAnnotation) !== "";
 
 /**
  * Deletes the claim first: an interrupted run must not leave a bound volume that its claim takes with it.

@@ -9,6 +9,7 @@ import {
   namespace as databaseNamespace,
 } from "../../../features/postgres/databases";
 import { uniqueBy } from "../../base/uniqueBy";
+import { generatedVolumeName } from "../../stack/vendors/diskIdentity";
 import { scratchClaim } from "../data/testRecord";
 import { lastUntil, readSealed, timedFiles } from "../loss/files";
 import { type BucketContext, clusterOf, type ClusterStorage } from "../loss/loss";
@@ -20,7 +21,6 @@ import {
   nameOf,
   namespaceOf,
   qualifiedName,
-  uidOf,
   volumeNameOf,
 } from "../../stack/cluster/objects";
 import { deployedClaims } from "../../stack/state/resources";
@@ -83,7 +83,7 @@ function claimsOfProgram(resources: readonly StateResource[]): readonly Persiste
     apiVersion: "v1",
     kind: "PersistentVolumeClaim",
     metadata: claim.metadata ?? {},
-    spec: { volumeName: `pvc-${uidOf(claim)}`, ...claim.spec },
+    spec: { volumeName: generatedVolumeName(claim), ...claim.spec },
     status: { phase: "Bound" },
   }));
 }

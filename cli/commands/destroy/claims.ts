@@ -11,6 +11,7 @@ import { deployedClaims, type Resource } from "../../stack/state/resources";
 import { csiDrivers } from "../../stack/vendors/attachedDisks";
 import {
   driverOfVolume,
+  generatedVolumeName,
   handleOfVolume,
   isHandleOf,
   type ProxmoxPlace,
@@ -24,7 +25,7 @@ export const claimsInState = (inCluster: readonly Resource[]): readonly Claim[] 
     .filter((claim) => uidOf(claim) !== "")
     .map((claim) => ({
       name: qualifiedName(claim),
-      volume: `pvc-${uidOf(claim)}`,
+      volume: generatedVolumeName(claim),
       storageClass: storageClassOf(claim),
     }));
 

@@ -1,6 +1,6 @@
 import { datastoreOfClass } from "../../../config/model/cluster/claims";
 import { proxmoxHosts } from "../../../config/model/nodes/proxmoxHosts";
-import { siteOfClass } from "../../../config/model/storage/volumeClasses";
+import { datastoresByClass, siteOfClass } from "../../../config/model/storage/volumeClasses";
 import type { Settings } from "../../../config/sections/settings";
 import type { Disk } from "../../deploy/removal/proxmox";
 import type { Claim } from "../../stack/state/destruction";
@@ -29,11 +29,10 @@ function isAtOnlyPlaceOfClass(
   { storageClass = "" }: Claim,
   disk: Disk,
 ): boolean {
-  const { volumeDatastore, moreVolumeDatastores } = settings.sites.home.proxmox;
   // A destruction that an earlier release has started records no class.
   const datastores =
     storageClass === ""
-      ? [volumeDatastore, ...Object.values(moreVolumeDatastores)]
+      ? Object.values(datastoresByClass(settings.sites.home.proxmox))
       : [datastoreOfClass(settings, storageClass)];
   // With VMs on several hosts, the class has a place on each. The disk there can be the copy of a lost one.
   const isOnlyPlace = disk.isShared || proxmoxHosts(settings).every((host) => host === disk.host);

@@ -19,7 +19,7 @@ import {
 import { type NodeContext, openNodes } from "../../deploy/nodes/context";
 import { rebootNodes, risksOf } from "../../deploy/nodes/preparation";
 import { compareAttachments, sitesWithDisks } from "../../health/doctor/attachments";
-import { attachmentsPath, nameOf, storageClassOf, uidOf } from "../../stack/cluster/objects";
+import { attachmentsPath, nameOf, storageClassOf } from "../../stack/cluster/objects";
 import { extended, type StackContext } from "../../stack/context";
 import { deployedClaims } from "../../stack/state/resources";
 import {
@@ -28,7 +28,11 @@ import {
   type Holder,
   holdersAt,
 } from "../../stack/vendors/attachedDisks";
-import { isHandleOf, volumeNameOfDisk } from "../../stack/vendors/diskIdentity";
+import {
+  generatedVolumeName,
+  isHandleOf,
+  volumeNameOfDisk,
+} from "../../stack/vendors/diskIdentity";
 import { isCsiDisk } from "../../stack/vendors/proxmox";
 
 const runbook = "docs/runbooks/etcd.md#restore-etcd";
@@ -49,7 +53,8 @@ function readSnapshot(file: string): Buffer {
 
 /** In the protobuf of a PersistentVolume, the handle is the field after the driver. */
 function handlesIn(snapshot: Buffer, site: Site): readonly string[] {
-  const [start, handles] = [`${csiDrivers[site]}\u0012`, new Array<string>()];
+  const start = `${csiDrivers[site]}\u0012`;
+  const handles: string[] = [];
   for (let at = snapshot.indexOf(start); at >= 0; at = snapshot.indexOf(start, at + 1))
     handles.push(Reader.create(snapshot.subarray(at + start.length)).string());
   return handles;
@@ -79,13 +84,13 @@ function ownDisksOf({ resources, settings }: NodeContext, site: Site, snapshot: 
   const handles = handlesIn(snapshot, site);
   // A claim that is newer than the snapshot has no handle. Its UID names its disk, where its class points.
   const newerClaims = deployedClaims(resources).filter(
-    (claim) => !handles.some((handle) => handle.includes(`pvc-${uidOf(claim)}`)),
+    (claim) => !handles.some((handle) => handle.includes(generatedVolumeName(claim))),
   );
   const isOfNewerClaim = ({ place }: AttachedDisk): boolean =>
     "volid" in place &&
     newerClaims.some((claim) => {
       const datastore = datastoreOfClass(settings, storageClassOf(claim));
-      const hasName = volumeNameOfDisk(place) === `pvc-${uidOf(claim)}`;
+      const hasName = volumeNameOfDisk(place) === generatedVolumeName(claim);
       return hasName && place.volid.startsWith(`${datastore}:`);
     });
   return (disk, { node }) =>

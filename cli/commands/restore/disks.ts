@@ -21,6 +21,7 @@ import {
   handleOfVolume,
   hasSameDisk,
   isHandleOf,
+  provisionerAnnotation,
 } from "../../stack/vendors/diskIdentity";
 import { isProvisioned, type Namesake, namesakesOf } from "./namesakes";
 import { doubtOf, hasVolume, type MachineView } from "./ownMachines";
@@ -125,7 +126,7 @@ export function disksOfNewCluster(
 
 /** False also if its vendor has not answered, and for a volume of no vendor. */
 function isGoneAtVendor(volume: PersistentVolume, { vps, home }: Views): boolean {
-  const driver = driverOfVolume(volume) || annotationOf(volume, "pv.kubernetes.io/provisioned-by");
+  const driver = driverOfVolume(volume) || annotationOf(volume, provisionerAnnotation);
   const handle = handleOfVolume(volume);
   const disks = { [csiDrivers.vps]: vps?.volumes, [csiDrivers.home]: home?.disks }[driver];
   return disks?.every((disk) => !isHandleOf(handle, disk)) ?? false;

@@ -24,7 +24,12 @@ import {
   volumeNameOf,
 } from "../../stack/cluster/objects";
 import { csiDrivers } from "../../stack/vendors/attachedDisks";
-import { handleOfDisk, isGeneratedName, volumeNameOfDisk } from "../../stack/vendors/diskIdentity";
+import {
+  handleOfDisk,
+  isGeneratedName,
+  provisionerAnnotation,
+  volumeNameOfDisk,
+} from "../../stack/vendors/diskIdentity";
 import { directoryOf, hasVolume, machineOfClaim, type MachineView } from "./ownMachines";
 import type { Views } from "./vendors";
 
@@ -73,7 +78,7 @@ function persistentVolume(
     values,
   }));
   // Without it, the driver ignores the request of `hybrid app purge` to delete the disk.
-  const annotations = { "pv.kubernetes.io/provisioned-by": provisioner };
+  const annotations = { [provisionerAnnotation]: provisioner };
   return {
     apiVersion: "v1",
     kind: "PersistentVolume",

@@ -3,10 +3,11 @@ import type {
   PersistentVolumeClaim,
 } from "../../../config/base/kubernetes/kinds/builtIn";
 import { claimOfVolume } from "../../backups/loss/loss";
-import { nameOf, qualifiedName, uidOf } from "../../stack/cluster/objects";
+import { nameOf, qualifiedName } from "../../stack/cluster/objects";
 import { csiDrivers } from "../../stack/vendors/attachedDisks";
 import {
   driverOfVolume,
+  generatedVolumeName,
   handleOfVolume,
   type HetznerPlace,
   isHandleOf,
@@ -88,7 +89,7 @@ const isDiskOf = (volume: PersistentVolume, { driver, place }: DriverDisk): bool
 function namesInUse({ volumes, claims }: ClusterVolumes) {
   const names = new Map<string, { readonly claim: string; readonly volume?: PersistentVolume }>();
   for (const claim of claims) {
-    const name = claim.spec?.volumeName ?? `pvc-${uidOf(claim)}`;
+    const name = claim.spec?.volumeName ?? generatedVolumeName(claim);
     names.set(name, { claim: qualifiedName(claim) });
   }
   for (const volume of volumes) {

@@ -1,5 +1,9 @@
-import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
+import type {
+  PersistentVolume,
+  PersistentVolumeClaim,
+} from "../../../config/base/kubernetes/kinds/builtIn";
 import { homeRegion } from "../../../config/model/nodes/labels";
+import { uidOf } from "../cluster/objects";
 
 /*
  * Which disk a PersistentVolume has. A name is no identity: `zfs send` leaves a copy with the same name on
@@ -81,6 +85,12 @@ export const twinOf = (
   volumes: readonly PersistentVolume[],
 ): PersistentVolume | undefined =>
   volumes.find((candidate) => candidate !== volume && hasSameDisk(volume, candidate));
+
+/** On a PersistentVolume that a driver has created: the name of that driver. */
+export const provisionerAnnotation = "pv.kubernetes.io/provisioned-by";
+
+/** The name that Kubernetes gives to a PersistentVolume which is created for this claim. */
+export const generatedVolumeName = (claim: PersistentVolumeClaim): string => `pvc-${uidOf(claim)}`;
 
 /** Whether Kubernetes has named a PersistentVolume. A name that a person chose may be that of a foreign disk. */
 export const isGeneratedName = (volume: string): boolean =>

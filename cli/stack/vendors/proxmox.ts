@@ -1,6 +1,7 @@
 import { z } from "zod";
 import type { PciFunction } from "../../../config/model/nodes/iommuGroup";
 import { proxmoxHosts } from "../../../config/model/nodes/proxmoxHosts";
+import { datastoresByClass } from "../../../config/model/storage/volumeClasses";
 import type { Settings } from "../../../config/sections/settings";
 import {
   curlCommand,
@@ -285,12 +286,13 @@ export class Proxmox {
 
   /** All disks of the datastores that hold Kubernetes volumes, each once. */
   public async placedDisks(): Promise<readonly PlacedDisk[]> {
-    const { volumeDatastore, moreVolumeDatastores } = this.context.settings.sites.home.proxmox;
-    const hosts = proxmoxHosts(this.context.settings);
+    const { settings } = this.context;
+    const datastores = new Set(Object.values(datastoresByClass(settings.sites.home.proxmox)));
+    const hosts = proxmoxHosts(settings);
     const disks = new Map<string, PlacedDisk>();
     for (const host of hosts) {
       const shared = hosts.length > 1 ? await this.sharedDatastores(host) : [];
-      for (const datastore of new Set([volumeDatastore, ...Object.values(moreVolumeDatastores)])) {
+      for (const datastore of datastores) {
         const isShared = shared.includes(datastore);
         for (const disk of await this.disks(host, datastore)) {
           disks.set(`${isShared ? "" : host} ${disk.volid}`, { ...disk, host, isShared });
