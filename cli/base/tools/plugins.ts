@@ -10,6 +10,7 @@ import { isSimulated } from "../../../config/base/pulumi/simulatedRun";
 import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
 import { DownloadError, downloadFile, urlOf } from "./download";
 import type { Installation } from "./installation";
+import { onGitHub } from "./recipes";
 import { publishedSum } from "./release";
 
 type Context = Pick<Installation, "interruption" | "progress">;
@@ -38,7 +39,7 @@ async function fetchPlugin(
 ): Promise<string> {
   const { directory, env } = installation;
   const [owner = "pulumi", repository = `pulumi-${name}`] = server.split("/").slice(3);
-  const location = `github.com/${owner}/${repository}/releases/download/v${version}`;
+  const location = onGitHub(`${owner}/${repository}`, version);
   const download = (file: string): Promise<string> =>
     downloadFile(urlOf(`${location}/${file}`, env), path.join(directory, file), installation);
   const system = `${process.platform}-${process.arch.replace("x64", "amd64")}`;

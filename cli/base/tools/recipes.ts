@@ -76,7 +76,7 @@ function pinned(directory: string, goModule: string): string {
   return version;
 }
 
-const onGitHub = (repository: string, version: string): string =>
+export const onGitHub = (repository: string, version: string): string =>
   `github.com/${repository}/releases/download/v${version}`;
 
 function pulumi(name: string, { os, arch }: GoTarget): Recipe {

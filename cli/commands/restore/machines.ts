@@ -1,6 +1,7 @@
 import type { Connection } from "../../../components/kubernetes/connection";
 import { recoveryVariable } from "../../../config/base/pulumi/recoveryRun";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { typesOfUrn } from "../../../config/base/pulumi/urn";
 import { valueAt } from "../../../config/base/values";
 import { isReplacedOrDeleted, type Plan, type PlannedResource } from "../../deploy/guard/plan";
 import { refuseSoldOutChanges } from "../../deploy/nodes/newMachines";
@@ -19,7 +20,7 @@ const containers: readonly string[] = [
 
 /** Whether a resource is needed until the nodes have joined. None of them needs the Kubernetes API. */
 function isOfMachines({ urn }: Pick<PlannedResource, "urn">): boolean {
-  const [type = "", parent = ""] = (urn.split("::")[2] ?? "").split("$").toReversed();
+  const [type = "", parent = ""] = typesOfUrn(urn).split("$").toReversed();
   if (type === resourceType.stack || containers.includes(type)) return true;
   if (/^pulumi:providers:(hcloud|proxmoxve)$/.test(type)) return true;
   return containers.includes(parent) && /^(hcloud|proxmoxve|talos|random):/.test(type);
@@ -118,7 +119,7 @@ export async function forgetUnknownReleases(
     if (
       type !== resourceType.release ||
       action !== "create" ||
-      !urn.split("::")[2]?.startsWith("hybrid:")
+      !typesOfUrn(urn).startsWith("hybrid:")
     )
       continue;
     const [name, namespace] = ["name", "namespace"].map((key) => valueAt(after?.inputs, key));

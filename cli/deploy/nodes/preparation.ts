@@ -1,6 +1,7 @@
 import { FixableError } from "../../../config/base/fixableError";
 import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../config/base/messageOf";
+import { hasGpu } from "../../../config/model/nodes/labels";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import type { NodeSettings, Settings } from "../../../config/sections/settings";
 import type { Cluster } from "../../stack/cluster/cluster";
@@ -31,8 +32,6 @@ export interface PlannedStop {
 }
 
 export const gpuRisk = "its GPU may hang after a reboot, until the Proxmox host restarts";
-
-const hasGpu = (node: NodeSettings): boolean => node.site === "home" && node.gpu !== undefined;
 
 /** Whether a planned maintenance needs `--gpu` to stop this node. A recovery only names the risk. */
 export const needsGpuConsent = (node: NodeSettings): boolean =>

@@ -53,14 +53,13 @@ function byRow(
 ): ReadonlyMap<string, readonly BackupVerdict[]> {
   const rows = new Set([...report.platform, ...report.applications].map(({ name }) => name));
   const parts = all.every(({ owner }) => rows.has(owner)) ? [] : platformParts(settings);
-  return groupBy(all, ({ owner, state, progress }) => {
+  return groupBy(all, (verdict) => {
+    const { owner, progress } = verdict;
     if (rows.has(owner) || cluster.isOfTenant(owner)) return owner;
     if (owner === "etcd") return "kubernetes";
     if (owner === "objects") return backupNamespace;
     const part = parts.find(({ namespaces }) => namespaces.includes(owner));
-    return (
-      part?.name ?? (progress || ["failed", "overdue"].includes(state) ? backupNamespace : owner)
-    );
+    return part?.name ?? (progress || isFault(verdict) ? backupNamespace : owner);
   });
 }
 

@@ -1,3 +1,4 @@
+import { typesOfUrn } from "../../../../config/base/pulumi/urn";
 import { featureType } from "../../../../config/deployed/state/features";
 import type { ProgramObject } from "../../../backups/loss/store";
 
@@ -7,8 +8,6 @@ export type Stage = "storage" | "pods" | "routes";
 const podKinds = ["Deployment", "StatefulSet", "DaemonSet", "Job", "Pod"];
 const chartKinds = ["Release", "Chart", "ConfigFile", "ConfigGroup", "Directory"];
 
-const typesOf = ({ urn }: ProgramObject): string => urn.split("::")[2] ?? "";
-
 const isRoute = ({ kind }: ProgramObject): boolean => kind.endsWith("Route");
 
 /** The provider also waits for the pods behind a Service. */
@@ -16,10 +15,10 @@ const needsPods = ({ kind }: ProgramObject): boolean =>
   [...podKinds, ...chartKinds, "Service"].includes(kind);
 
 /** No data returns without the core. */
-const isOfCore = (object: ProgramObject): boolean =>
-  /(^|\$)hybrid:(cluster|secrets|dns|backup):/.test(typesOf(object));
+const isOfCore = ({ urn }: ProgramObject): boolean =>
+  /(^|\$)hybrid:(cluster|secrets|dns|backup):/.test(typesOfUrn(urn));
 
-const isOfFeature = (object: ProgramObject): boolean => typesOf(object).includes(featureType(""));
+const isOfFeature = ({ urn }: ProgramObject): boolean => typesOfUrn(urn).includes(featureType(""));
 
 /**
  * Whether the program must not create an object yet. Applications without data wait for the stage `pods` too: they can

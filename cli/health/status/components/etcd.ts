@@ -1,5 +1,6 @@
 import { isReady } from "../../../../components/kubernetes/readiness";
 import type { Lease } from "../../../../config/base/kubernetes/kinds/builtIn";
+import { majorityOf } from "../../../../config/model/nodes/topology";
 import { ageText } from "../../../base/terminal/amounts";
 import { conditionOf, findNamed, hasCondition, labelOf } from "../../../stack/cluster/objects";
 import { leaseSeconds, renewalOf } from "../clocks";
@@ -65,7 +66,7 @@ export function etcdProblems(context: StatusContext): readonly Problem[] {
   const members = context.settings.nodes.filter(({ role }) => role === "controlplane");
   if (members.length < 2) return [];
   const faults = members.flatMap(({ name }) => memberFault(context, name) ?? []);
-  const spare = Math.floor((members.length - 1) / 2) - faults.length;
+  const spare = members.length - faults.length - majorityOf(members);
   const impact = `the cluster works${spare > 0 ? "" : ", and the loss of one more control plane stops its API"}`;
   return faults.map((fault) => ({ ...fault, impact }));
 }

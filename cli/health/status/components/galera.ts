@@ -1,4 +1,5 @@
 import { dnsNamespace, galeraName } from "../../../../components/dns/names";
+import { majorityOf } from "../../../../config/model/nodes/topology";
 import { conditionOf } from "../../../stack/cluster/objects";
 import { lastWarning, type StatusContext, timeOf } from "../context";
 import type { Cause } from "../placementCause";
@@ -12,7 +13,6 @@ import {
   bringBack,
   fullDiskCause,
   generalCause,
-  majorityOf,
   mayBeWaiting,
   type Member,
   membersOf,
@@ -91,7 +91,7 @@ function quorumCause(workload: Workload, members: readonly Member[]): Cause | un
   if (lost.length > 0) {
     // A pod that does not exist has kept its volume. In a recovery, the operator wants none.
     const kept = workload.wanted - lost.length;
-    const canContinue = kept < majorityOf(workload) && left.some(hasJoined);
+    const canContinue = kept < majorityOf(workload.wanted) && left.some(hasJoined);
     const lastResort = canContinue ? `${runbook}#two-galera-nodes-are-lost` : restart;
     const section = workload.wanted > 0 && kept <= 0 ? `${runbook}#restore-a-backup` : lastResort;
     return {

@@ -69,8 +69,6 @@ export const mayBeWaiting = ({ cause }: Member): boolean =>
 export const onlyWaits = (member: Member): boolean =>
   !member.isLost && member.runningSeconds !== undefined && mayBeWaiting(member);
 
-export const majorityOf = ({ wanted }: Workload): number => Math.floor(wanted / 2) + 1;
-
 export const namesOf = (members: readonly Member[]): string =>
   members.map(({ name }) => name).join(" and ");
 

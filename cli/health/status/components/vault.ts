@@ -1,5 +1,6 @@
 import { flavors } from "../../../../components/vault/flavors";
 import { vaultNamespace } from "../../../../components/vault/names";
+import { majorityOf } from "../../../../config/model/nodes/topology";
 import { hasCondition, labelOf, nameOf } from "../../../stack/cluster/objects";
 import { lastWarningText, type StatusContext } from "../context";
 import type { Cause } from "../placementCause";
@@ -11,7 +12,6 @@ import {
   bringBack,
   fullDiskCause,
   generalCause,
-  majorityOf,
   type Member,
   membersOf,
   namesOf,
@@ -151,10 +151,10 @@ function causesOf(
   const unexplained = waiting.filter((member) => !fullDiskCause(context, member));
   if (members.some(({ isServing }) => isServing))
     return [...own(members), ...unexplained.map((member) => laggingCause(context, member))];
-  if (unexplained.length >= majorityOf(workload))
+  if (unexplained.length >= majorityOf(workload.wanted))
     return [leaderCause(context, workload, unexplained), ...own(members)];
   const lost = members.filter(({ isLost }) => isLost);
-  if (workload.wanted - lost.length >= majorityOf(workload)) return own(members);
+  if (workload.wanted - lost.length >= majorityOf(workload.wanted)) return own(members);
   return [quorumCause(context, workload, members), ...own(members.filter(({ isLost }) => !isLost))];
 }
 
