@@ -8,7 +8,7 @@ import { type BackupObjects, type BackupVerdict, isFault } from "../backupJudge"
 import { archiverLog, backUpNow, retentionLog } from "../backupSteps";
 import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 import { sharedFolders } from "./bucket";
-import { deployedCluster } from "./deployedCluster";
+import { deployedCluster, hasDeployedCluster } from "./deployedCluster";
 import { findingOf, isOfFiles, type JudgedBackups, judgedBackups } from "./judgedBackups";
 import { isUndeployed } from "./undeployed";
 import { restoreFirst, withRestoreStep } from "./unfinishedRestore";
@@ -41,7 +41,7 @@ async function checkAge(context: CheckContext, job: BackupJob): Promise<Look> {
   }
   const newest = (await context.bucket.folder(settings).files(pattern)).at(-1)?.time.getTime();
   if (newest === undefined) {
-    if ((await context.state.outputs())["kubeconfig"] === undefined)
+    if (!(await hasDeployedCluster(context.state)))
       return { job, finding: ok(subject, "no backup, because the cluster is not deployed yet") };
     if (schedule !== undefined && (await isUndeployed(context, schedule)))
       return { job, finding: ok(subject, "its backup is not deployed yet"), isUndeployed: true };

@@ -4,13 +4,17 @@ import { UnavailableError } from "../../base/unavailableError";
 import type { Cluster } from "../../stack/cluster/cluster";
 import type { CheckContext } from "../checks/check";
 
+/** Whether the state has a cluster. */
+export const hasDeployedCluster = async (state: CheckContext["state"]): Promise<boolean> =>
+  (await state.outputs())["kubeconfig"] !== undefined;
+
 /** The cluster for a check, which waits for no API server; undefined before the first deployment. @throws UnavailableError */
 export async function deployedCluster({
   stack,
   state,
   administrator,
 }: CheckContext): Promise<Cluster | undefined> {
-  if ((await state.outputs())["kubeconfig"] === undefined) return undefined;
+  if (!(await hasDeployedCluster(state))) return undefined;
   try {
     return (await administrator()).cluster.impatient;
   } catch (error) {

@@ -5,15 +5,13 @@ import type { SecretSpec } from "../../../config/base/secrets/coreSecrets";
 import { secretCommand } from "../../../config/problems/secretFixes";
 import { features as allFeatures } from "../../../features";
 import { type Check, type CheckContext, ok, problem } from "../checks/check";
+import { hasDeployedCluster } from "./deployedCluster";
 
 /** A new key does not open what a deployed cluster has encrypted with the former one. */
 async function fixOf({ stack, state }: CheckContext, secret: SecretSpec): Promise<string> {
   const command = `${secretCommand(secret)} --stack ${stack}`;
   if (!secret.isGenerated) return command;
-  const mayBeDeployed = await state.outputs().then(
-    (outputs) => outputs["kubeconfig"] !== undefined,
-    () => true,
-  );
+  const mayBeDeployed = await hasDeployedCluster(state).catch(() => true);
   return mayBeDeployed
     ? `if the cluster already uses one, take it from an earlier Pulumi.${stack}.yaml, in Git or a backup. Otherwise: ${command}`
     : command;
