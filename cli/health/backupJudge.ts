@@ -93,9 +93,10 @@ const sharedJobs: ReadonlyMap<string, string> = new Map([
 
 export const isOfSharedJob = ({ key }: BackupVerdict): boolean => sharedJobs.has(key);
 
+/** By schedule. Many backups share one, and its parser is slow. */
 const limitHours = new Map<string, number>();
 
-/** Whether a schedule has missed two runs since this time. One that never runs has. */
+/** Whether a schedule has missed two runs since this time. True for a schedule that never runs. */
 function isOverdue(cluster: BackupObjects, cron: string, since: string): boolean {
   const hours = limitHours.get(cron) ?? maximumAgeHours(cron, new Date(cluster.time)) ?? 0;
   limitHours.set(cron, hours);

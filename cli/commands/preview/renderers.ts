@@ -8,7 +8,7 @@ import type { StackContext } from "../../stack/context";
 
 const renderers = ["helm", "kubectl"] as const;
 
-/** Whether no preview can lack one of them. */
+/** Whether both programs are on PATH, so that no preview has to be repeated. */
 export function hasRenderers({ PATH = "" }: NodeJS.ProcessEnv): boolean {
   const directories = PATH.split(path.delimiter);
   return renderers.every((name) =>

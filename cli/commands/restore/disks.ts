@@ -42,7 +42,7 @@ export interface DiskFates extends Pick<Loss, "lostClaims" | "volumes"> {
   readonly choices: readonly DiskChoice[];
   /** Why some disks may exist although no vendor lists them. */
   readonly doubts: readonly string[];
-  /** The same about machines without claims, which hold up no other restore. */
+  /** Such doubts about machines that have no claims. They do not stop a restore. */
   readonly harmless?: readonly string[];
 }
 

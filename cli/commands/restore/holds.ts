@@ -55,7 +55,7 @@ export const diskHolds = (
     claims: [qualifiedName(claim)],
   }));
 
-/** What tells the applications of a node. A cluster that does not exist yet has no claims and no volumes. */
+/** The facts that show which applications need a silent node. A cluster that does not exist yet has no claims and no volumes. */
 export interface NodeFacts {
   readonly recovery: Recovery;
   /** What the restore has not finished. */
@@ -64,6 +64,10 @@ export interface NodeFacts {
   readonly claims: readonly PersistentVolumeClaim[];
   readonly volumes: readonly PersistentVolume[];
 }
+
+/** The only node on which an application can run; undefined if it has none. */
+const pinnedNodeOf = ({ node, volumesOn, sharesOn }: App): string | undefined =>
+  node ?? volumesOn ?? sharesOn;
 
 /** What one silent node may still use, and what has no other node. */
 class NodeUse {
@@ -156,16 +160,18 @@ class NodeUse {
     return names.includes(this.silent.node.name) && names.every((name) => silent.includes(name));
   }
 
-  #isOnlyNodeOf({ node, volumesOn, sharesOn, site }: App): boolean {
-    const pinnedTo = node ?? volumesOn ?? sharesOn;
-    return pinnedTo === undefined ? this.#isOnlyNodeAt(site) : pinnedTo === this.silent.node.name;
+  #isOnlyNodeOf(app: App): boolean {
+    const pinnedTo = pinnedNodeOf(app);
+    return pinnedTo === undefined
+      ? this.#isOnlyNodeAt(app.site)
+      : pinnedTo === this.silent.node.name;
   }
 
   /** Nothing records where the former cluster ran an application, but the place of its disks. */
   #mayWriteFor(app: App): boolean {
     const { settings, silent } = this;
     const runsFormerPods = !silent.isOff && !silent.hasJoined;
-    const isPinned = (app.node ?? app.volumesOn ?? app.sharesOn) !== undefined;
+    const isPinned = pinnedNodeOf(app) !== undefined;
     const fits = !isPinned && app.site === silent.node.site && isUntainted(silent.node);
     const hasDisk = this.facts.recovery.volumes.some(
       (volume) => volume.spec?.claimRef?.namespace === app.name,

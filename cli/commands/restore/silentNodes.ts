@@ -25,7 +25,7 @@ export interface SilentNode {
   readonly wasRestarted?: boolean;
   /** The vendor's IDs of the disks that are attached to it. Undefined if its vendor does not tell. */
   readonly disks: readonly string[] | undefined;
-  /** In the present cluster, without those that every node has. */
+  /** Its pods in the present cluster, without static pods and those of DaemonSets. */
   readonly pods: readonly Pod[];
 }
 

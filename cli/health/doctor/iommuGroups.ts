@@ -6,7 +6,7 @@ import type { HomeNodeSettings } from "../../../config/sections/settings";
 import { UnavailableError } from "../../base/unavailableError";
 import { type Check, type CheckContext, type Finding, unknown } from "../checks/check";
 
-/** An unreadable state may have the VM. */
+/** True also if the state cannot be read, because it may have the VM. */
 const isDeployed = ({ state }: CheckContext, nodeName: string): Promise<boolean> =>
   state.overview().then(
     ({ deployment }) =>
