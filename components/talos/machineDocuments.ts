@@ -71,7 +71,10 @@ export function machineDocuments(
   ];
 }
 
-/** The same with its time server, its static hosts, the disks of its shares, its firewall rule and the patches of features, then with `talosPatches` of the stack file: first for all nodes, then for the role, then for the node. */
+/**
+ * All patches of a node, in the order in which Talos merges them: ours, those of the features, and `talosPatches` of the
+ * stack file. Within the last two, those for all nodes come first, then those for the role, then those for the node.
+ */
 export const nodeDocuments = (
   settings: Settings,
   node: NodeSettings,
