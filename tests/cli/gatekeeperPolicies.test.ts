@@ -76,8 +76,11 @@ it("warns if it cannot look after it has removed Gatekeeper", async () => {
   expect(said).toEqual([expect.stringContaining("may still refuse objects: no API server")]);
 });
 
-it("does not speak of Gatekeeper in a cluster that may never have had it", async () => {
-  expect(await afterRun({ policy: "update" }, unreachable)).toEqual({ removed: [], said: [] });
+it("warns if it cannot look in a later run, without claiming that the cluster has had Gatekeeper", async () => {
+  const { said } = await afterRun({ policy: "update" }, unreachable);
+  expect(said).toEqual([
+    expect.stringMatching(/^warning: if this cluster has had Gatekeeper, .*: no API server/),
+  ]);
 });
 
 it("warns if it has found policies, and cannot go on", async () => {

@@ -66,9 +66,11 @@ export async function removeGatekeeperPolicies(
     context.progress.say(`deleted the policies that Gatekeeper has left: ${names.join(", ")}`);
   } catch (error) {
     const hadGatekeeper = release !== undefined || generated.length > 0;
-    if (!hadGatekeeper) return;
+    const subject = hadGatekeeper
+      ? "policies of Gatekeeper"
+      : "if this cluster has had Gatekeeper, its policies";
     context.progress.say(
-      `warning: policies of Gatekeeper may still refuse objects: ${messageOf(error)}. Fix: docs/features/admission.md#switch-gatekeeper-off`,
+      `warning: ${subject} may still refuse objects: ${messageOf(error)}. Fix: docs/features/admission.md#switch-gatekeeper-off`,
     );
   }
 }
