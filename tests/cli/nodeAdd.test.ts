@@ -67,6 +67,19 @@ describe("hybrid node add", () => {
     },
   );
 
+  it.each([
+    ["without a terminal", {}],
+    ["on a terminal", { answers: [], env: { TERM: "xterm" } }],
+  ])("names the argument for an invalid address, and no option, %s", async (_, terminal) => {
+    writeFileSync(path.join(directory, "Pulumi.main.yaml"), example);
+    const { output } = await runHybrid(`node add nas --stack main ${onSystemDisk.join(" ")}`, {
+      directory,
+      ...terminal,
+    });
+    expect(output).toContain("address: expected an IPv4 address");
+    expect(output).not.toContain("--machine");
+  });
+
   it("chooses no disk, also if there is only one", async () => {
     expect(await add(example, "192.168.1.10", {})).toMatchObject({
       code: 2,

@@ -192,6 +192,7 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
   const interview = new Interview({
     dialog: await terminal.dialog(),
     options: { ...options, machine: args[0], erase: options.erase.join(",") },
+    argumentNames: { machine: "address" },
     env: {},
     interruption,
   });
@@ -204,11 +205,7 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
       ? invocation.readHardware(address, await credentials())
       : answer;
   };
-  const found = await askHardware(interview, read).catch((error: unknown) => {
-    // Here the address is an argument.
-    if (error instanceof Error) error.message = error.message.replace(/^--machine/, "address");
-    throw error;
-  });
+  const found = await askHardware(interview, read);
   const { address, hardware } = found;
   const [index, shares] = [entryIndex(nodes, address, options), sharesIn(sections)];
   const former =

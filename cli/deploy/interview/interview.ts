@@ -16,6 +16,8 @@ export interface Memory {
 export interface Setting {
   readonly dialog: Dialog;
   readonly options: AnswerOptions;
+  /** For messages: the names of the `options` that the command takes as arguments. */
+  readonly argumentNames?: Readonly<Partial<Record<QuestionKey, string>>>;
   readonly env: NodeJS.ProcessEnv;
   readonly interruption: AbortSignal;
 }
@@ -32,7 +34,7 @@ type Read<T> = (answer: string) => T | Promise<T>;
 
 interface Candidate {
   readonly answer: string;
-  /** An option or a variable. Without a terminal, its fault ends the command. */
+  /** An option, an argument or a variable. Without a terminal, its fault ends the command. */
   readonly givenBy?: string;
   /** Printed if the answer is taken. */
   readonly note?: string;
@@ -180,14 +182,14 @@ export class Interview {
   }
 
   #given(key: QuestionKey): readonly Candidate[] {
-    const { options, env } = this.setting;
+    const { options, argumentNames, env } = this.setting;
     const { variable } = questions[key];
     const [option, saved] = [options[key], this.memory?.recall(key)];
     const candidates: Candidate[] = [];
     if (option === true) candidates.push({ answer: "yes", givenBy: flagOf(key) });
     if (typeof option === "string") {
       const answer = variable === undefined ? option : this.#secretOf(key, option);
-      candidates.push({ answer, givenBy: flagOf(key) });
+      candidates.push({ answer, givenBy: argumentNames?.[key] ?? flagOf(key) });
     } else if (variable !== undefined && env[variable]) {
       candidates.push({ answer: env[variable], givenBy: variable, note: `from ${variable}` });
     }
