@@ -22,3 +22,11 @@ export const problemOfError = (error: unknown): string =>
 /** The fix of a caught error, if it has one. */
 export const fixOfError = (error: unknown): string | undefined =>
   error instanceof FixableError ? error.fix : undefined;
+
+/** Adds a text to the end of an error's message. The error keeps its class, and its parts still form its message. */
+export function appendToError(error: Error, text: string): void {
+  error.message += text;
+  if (!(error instanceof FixableError)) return;
+  const { problem, fix } = error;
+  Object.assign(error, fix === undefined ? { problem: problem + text } : { fix: fix + text });
+}

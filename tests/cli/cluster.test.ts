@@ -90,6 +90,13 @@ describe("the way to the cluster", () => {
     expect(await context.cluster.list("/api/v1/nodes")).toHaveLength(3);
   });
 
+  it("has the hint at new credentials in the fix of its error", async () => {
+    fake.down.add(0).add(1).add(2);
+    await expect(context.cluster.list(jobs)).rejects.toMatchObject({
+      fix: expect.stringMatching(/hybrid credentials --stack main$/) as string,
+    });
+  });
+
   it("fails at once if the cluster is down from the start, and tries again at the next request", async () => {
     fake.down.add(0).add(1).add(2);
     await expect(context.cluster.list(jobs)).rejects.toThrow(

@@ -1,5 +1,6 @@
 // @lazyImports
 import { takeFailedConnections } from "../../../components/kubernetes/failedConnections";
+import { appendToError } from "../../../config/base/fixableError";
 import type { StackContext } from "../../stack/context";
 import { selectStack } from "../../stack/selectStack";
 import { wantedOf } from "../../stack/wantedSettings";
@@ -37,7 +38,7 @@ export async function withAddressNote(
     return code;
   } catch (error) {
     const note = await addressNote(command);
-    if (note !== undefined && error instanceof Error) error.message += `\n\n${note}`;
+    if (note !== undefined && error instanceof Error) appendToError(error, `\n\n${note}`);
     throw error;
   }
 }

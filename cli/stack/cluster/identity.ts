@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import { accessOfFiles } from "../../../components/kubernetes/clusterAccess";
 import { ApiError, type Connection } from "../../../components/kubernetes/connection";
+import { appendToError } from "../../../config/base/fixableError";
 import {
   authorityConfigMap,
   clusterMark,
@@ -167,7 +168,10 @@ export function routeOfFiles({ directory, stack }: Place): Route {
   };
   const explain = (error: Error): void => {
     if (files === own && !(error instanceof ApiError))
-      error.message += `. If the cluster was built anew or has moved: hybrid credentials --stack ${stack}`;
+      appendToError(
+        error,
+        `. If the cluster was built anew or has moved: hybrid credentials --stack ${stack}`,
+      );
   };
   return { ...access, files: located.join(path.delimiter), identify, explain };
 }
