@@ -1,4 +1,3 @@
-import { hash } from "node:crypto";
 import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -16,6 +15,7 @@ import type { StatedVolumes } from "../../config/sections/policy";
 import { setCurrentStack } from "../../policies/engine/currentStack";
 import { localPathIsForReplicatedData } from "../../policies/rules/storage/localPathIsForReplicatedData";
 import { toolDirectory } from "../../simulation/installation";
+import { registryContent, sendContent } from "../../tests/support/chartRegistry";
 import { costIn, exempting, messagesOn, refusing } from "../../tests/support/packVerdict";
 import { type Subject, unknown, urnOf, violationsOf } from "../../tests/support/violationsOf";
 import { chartModel } from "../kubernetes/models";
@@ -29,33 +29,14 @@ let address = "";
 
 /** An OCI registry with the one chart. */
 function registryFile(url: string): Buffer | undefined {
-  const config = Buffer.from('{"apiVersion":"v2","name":"notes","version":"1.0.0"}');
-  const layer = readFileSync(at("notes-1.0.0.tgz"));
-  const digestOf = (blob: Buffer): string => `sha256:${hash("sha256", blob)}`;
-  const described = (type: string, blob: Buffer): object => ({
-    mediaType: `application/vnd.cncf.helm.${type}`,
-    digest: digestOf(blob),
-    size: blob.length,
-  });
-  const manifest = {
-    schemaVersion: 2,
-    config: described("config.v1+json", config),
-    layers: [described("chart.content.v1.tar+gzip", layer)],
-  };
-  if (url.includes("/manifests/")) return Buffer.from(JSON.stringify(manifest));
-  return [config, layer].find((blob) => url.endsWith(digestOf(blob)));
+  const archive = readFileSync(at("notes-1.0.0.tgz"));
+  return registryContent({ name: "notes", version: "1.0.0" }, archive, path.basename(url));
 }
 
 const server = createServer(({ url = "" }, response) => {
   requests.push(url);
   if (url.startsWith("/down")) return void response.writeHead(503).end();
-  const body = (url.startsWith("/v2/") ? registryFile(url) : readFileSync(at(url))) ?? "";
-  const headers = {
-    "Content-Type": "application/vnd.oci.image.manifest.v1+json",
-    "Content-Length": body.length,
-    "Docker-Content-Digest": `sha256:${hash("sha256", body)}`,
-  };
-  response.writeHead(200, headers).end(body);
+  sendContent(response, url.startsWith("/v2/") ? registryFile(url) : readFileSync(at(url)));
 });
 
 function write(folder: string, files: Readonly<Record<string, string>>): string {

@@ -151,9 +151,11 @@ describe.each(["openbao", "vault"] as const)("Vault of the flavor %s", (flavor) 
   const key = `vault/${flavor}`;
   const stackWith = (by: string): Settings =>
     ({ ...base, vault: { ...base.vault, flavor, unseal: { by } } }) as Settings;
-  // The kubelet sorts them by name.
-  const pod = (server: JsonObject, replicates = false): readonly JsonObject[] =>
-    [server, running("replication", replicates)][flavor === "vault" ? "toReversed" : "slice"]();
+  const pod = (server: JsonObject, replicates = false): readonly JsonObject[] => {
+    const sidecar = running("replication", replicates);
+    // The kubelet sorts the containers by name.
+    return flavor === "vault" ? [sidecar, server] : [server, sidecar];
+  };
   const works = pod(running(flavor, true), true);
   const unsealed = pod(running(flavor, true));
   const sealed = pod(running(flavor, false));
@@ -189,19 +191,18 @@ describe.each(["openbao", "vault"] as const)("Vault of the flavor %s", (flavor) 
     expect([screen.includes("delete pod"), hasFailedDeployment(report)]).toEqual([false, false]);
   });
 
-  it.each(["shamir", "static"])("tells a new one from a sealed one, with %s", async (by) => {
-    const { row } = await judged((api) => {
-      having(sealed, sealed, sealed)(api);
-      const labels = { [`${flavor}-initialized`]: "false" };
-      for (const index of [0, 1, 2]) api.set("pods", `${key}-${index}`, { metadata: { labels } });
-    }, stackWith(by));
-    expect(row("vault")).toEqual(["down", expect.stringMatching(/^Vault is not initialized/)]);
-  });
-
   const emptying = (api: StatusCluster, ...indexes: readonly number[]): void => {
     const labels = { [`${flavor}-initialized`]: "false" };
     for (const index of indexes) api.set("pods", `${key}-${index}`, { metadata: { labels } });
   };
+
+  it.each(["shamir", "static"])("tells a new one from a sealed one, with %s", async (by) => {
+    const { row } = await judged((api) => {
+      having(sealed, sealed, sealed)(api);
+      emptying(api, 0, 1, 2);
+    }, stackWith(by));
+    expect(row("vault")).toEqual(["down", expect.stringMatching(/^Vault is not initialized/)]);
+  });
 
   it("starts while a new pod copies the data", async () => {
     const { row } = await judged((api) => {
