@@ -42,7 +42,7 @@ export const gpuPodsRunOnGpuNodes = contentRule(
   {
     name: "gpu-pods-run-on-gpu-nodes",
     description:
-      "A pod that uses a GPU runs only on GPU nodes. It requests the GPU, unless it belongs to an application with `gpu`.",
+      "A pod that uses a GPU runs only on GPU nodes, and requests the GPU. Applications with `gpu` share it without a request.",
     severity: "high",
     remediationSteps:
       'set `nodeSelector: {nvidia.com/gpu: "true"}` and `resources.limits.nvidia.com/gpu`.',

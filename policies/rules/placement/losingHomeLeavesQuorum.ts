@@ -9,7 +9,7 @@ export const losingHomeLeavesQuorum = stackRule(
   {
     name: "losing-home-leaves-quorum",
     description:
-      "If the other site fails, the control planes of the core site keep the quorum of etcd.",
+      "The core site has more than half of the control planes, so etcd keeps its quorum without the second site.",
     severity: "critical",
     remediationSteps:
       "move control planes to the core site in `hybrid:nodes` until they are more than half of all.",
