@@ -37,7 +37,7 @@ export function checkOutRelease(root: string, directory: string, commit: string)
     symlinkSync(path.join(root, name), path.join(directory, name));
   }
   // With its own modules, the release would build other versions, and link them into the shared `.tools`.
-  for (const name of ["pulumi", "kubernetes", "etcd", "talos-config", "helm"]) {
+  for (const name of ["pulumi", "kubernetes", "etcd", "talos-config", "helm", "gateway-api"]) {
     const target = path.join(toolsFolder(directory, "go"), name);
     rmSync(target, { recursive: true, force: true });
     cpSync(path.join(root, "tools", "go", name), target, {
