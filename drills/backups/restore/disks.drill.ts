@@ -90,6 +90,7 @@ class DiskDrill {
     changeSetting(this.cloud.store, reversedListsSetting, false);
     const partOf = ({ output }: Typed): string =>
       output.slice(output.indexOf(from)).replaceAll(/\d+ min ago/g, "");
+    this.context.check(`the output has "${from}"`, end.output.includes(from), true);
     this.context.check("the output with reversed lists", partOf(reversed), partOf(end));
     return end;
   }
