@@ -22,6 +22,7 @@ import { homeAccessLabel } from "../home/names";
 import { datastoreAnnotation, datastoreOf, machineAnnotation } from "./claims";
 import { type ContainerText, textsOfPod } from "./expansion";
 import { sharedStorageClass } from "./sharedVolume";
+import { nameOf } from "../kubernetes/objectName";
 
 /* Reads the applications from a state. `resources` has the type and the outputs of each resource, by URN. */
 
@@ -36,8 +37,6 @@ const types = {
 
 /** The name of a password's resource: that of its App, and the variable. */
 const passwordName = /^(.*)-(\w+)$/;
-
-const nameOf = (object: KubernetesObject): string => object.metadata?.name ?? "";
 
 const childrenOfApps = (resources: JsonObject, type: string) =>
   Object.entries(resources).flatMap(([urn, resource]) => {

@@ -20,6 +20,7 @@ import { findObject, isLostRequest, untilAnswered, writeOnce } from "../kubernet
 import { dnsNamespace } from "./names";
 import { recordObjectName, zoneApiVersion } from "./zoneObjects";
 import { apiJobSpec, zonesUrl } from "./zoneSigning";
+import { nameOf } from "../kubernetes/objectName";
 
 /*
  * powerdns-operator writes each record set alone and once, and reports no reason for a failure. It cannot replace a
@@ -67,7 +68,6 @@ class UnwrittenRecordsError extends FixableError {
   }
 }
 
-const nameOf = (object: KubernetesObject): string => object.metadata?.name ?? "";
 const syncStatus = (object: PowerDnsObject): string => object.status?.syncStatus ?? "";
 const isObserved = (object: PowerDnsObject): boolean =>
   ["Succeeded", "Failed"].includes(syncStatus(object)) &&

@@ -14,12 +14,12 @@ import type { Application } from "../../stack/cluster/application";
 import { type JobStep, runStep } from "../../stack/cluster/job";
 import type { Backup } from "../data/holder";
 import { withOldSnapshots } from "../server/oldRepository";
+import { textsAt } from "../../base/textsAt";
 
 export const bucketFix =
   "check the bucket's setting, hybrid:backupAccessKeyId and hybrid:backupSecretKey. 'hybrid doctor' reports a failing bucket and damaged backups. The lock of an interrupted run expires after 30 minutes";
 
-export const tagsOf = (snapshot: JsonObject): readonly string[] =>
-  [valueAt(snapshot, "tags")].flat().filter((tag) => typeof tag === "string");
+export const tagsOf = (snapshot: JsonObject): readonly string[] => textsAt(snapshot, "tags");
 
 /** Runs a script that prints snapshots of restic as JSON. */
 export async function readSnapshots(

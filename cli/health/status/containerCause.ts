@@ -2,6 +2,7 @@ import { containersOf, containerStatuses } from "../../../components/kubernetes/
 import type {
   Container,
   ContainerStatus,
+  ContainerTermination,
   Pod,
 } from "../../../config/base/kubernetes/kinds/builtIn";
 import { defaults } from "../../../config/model/apps/app";
@@ -45,9 +46,6 @@ interface PodContainer {
   readonly status: ContainerStatus;
   readonly spec: Container | undefined;
 }
-
-/** How a container has ended. */
-type Termination = NonNullable<NonNullable<ContainerStatus["state"]>["terminated"]>;
 
 const containersIn = (pod: Pod): readonly PodContainer[] =>
   containerStatuses(pod).map((status) => ({
@@ -180,7 +178,7 @@ function withFullVolume(context: StatusContext, pod: Pod, cause: Cause): Cause {
 function hasEndedWithNode(
   { cluster }: StatusContext,
   { pod, status }: PodContainer,
-  end: Termination,
+  end: ContainerTermination,
 ): boolean {
   if (end.reason?.includes("Unknown")) return true;
   const node = findNamed(cluster.lists.nodes, nodeNameOf(pod));
@@ -202,7 +200,7 @@ const killingProbe = /^(Startup|Liveness) probe/;
 function wasKilledByProbe(
   context: StatusContext,
   { pod, name }: PodContainer,
-  end: Termination,
+  end: ContainerTermination,
 ): boolean {
   // A program can answer the kubelet's signal with any exit code.
   const hasKillEvent = context.cluster

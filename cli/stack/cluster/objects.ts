@@ -1,3 +1,4 @@
+import { nameOf } from "../../../components/kubernetes/objectName";
 import { ownValue } from "../../../config/base/json";
 import type {
   Node,
@@ -23,8 +24,7 @@ import {
 
 /* The fields that many commands read. A missing text is "", because Kubernetes omits an empty one. */
 
-export const nameOf = (object: KubernetesObject | undefined): string =>
-  object?.metadata?.name ?? "";
+export { nameOf };
 export const namespaceOf = (object: KubernetesObject): string => object.metadata?.namespace ?? "";
 export const qualifiedName = (object: KubernetesObject): string =>
   `${namespaceOf(object)}/${nameOf(object)}`;

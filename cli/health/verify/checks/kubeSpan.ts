@@ -3,7 +3,7 @@ import { listResources } from "../../../../components/gate/machineState";
 import { type JsonObject, textAt } from "../../../../config/base/json";
 import { messageOf } from "../../../../config/base/messageOf";
 import { type ClusterCheck, lackingPeers } from "../check";
-import { textsAt } from "../textsAt";
+import { textsAt } from "../../../base/textsAt";
 import { hasCut, type Look, meshVerdict } from "../meshVerdict";
 import { onTalosNodes, requestSeconds, type TalosNode } from "../talosNodes";
 

@@ -8,7 +8,7 @@ import { safeMessage } from "../../pods/podText";
 import { noGpu } from "../../status/models";
 import type { ClusterCheck, VerifyContext } from "../check";
 import { failed, notChecked } from "../diagnosis";
-import { textsAt } from "../textsAt";
+import { textsAt } from "../../../base/textsAt";
 
 const server = ["-n", names.inferenceNamespace, `deploy/${names.inferenceName}`];
 /** Runs beside the proxy, so no key leaves the pod. The image of nginx has curl, and that of Caddy has wget. */

@@ -1,5 +1,5 @@
-import { type Json, valueAt } from "../../../config/base/json";
+import { type Json, valueAt } from "../../config/base/json";
 
-/** The strings in the list at a path, in a response of Talos or Ollama. */
+/** The strings in the list at a path. */
 export const textsAt = (object: Json, ...path: readonly string[]): readonly string[] =>
   [valueAt(object, ...path)].flat().filter((item) => typeof item === "string");
