@@ -129,6 +129,7 @@ async function deployRelease(scenario: Scenario): Promise<void> {
 async function update(scenario: Scenario): Promise<void> {
   const { context, shell } = scenario;
   shell.owner.install(root);
+  shell.useChartOfModule();
   const end = await shell.owner.hybrid(up(true));
   context.measure("its output", `\n${end.output}`);
   requireEnd(context, end, 0);
