@@ -15,12 +15,15 @@ const random = randomNumbers(seed);
 const answers: readonly Answer[] = [503, 403, 404, "nothing"];
 let faults = 0;
 
-/** The next answer, from a seeded one of the segments that follow a base backup. */
-function faultIn({ context }: Family, cluster: string): Fault {
-  const [answer = 503, download] = [
-    answers[(seed + faults++) % answers.length],
-    2 + Math.floor(random() * 3),
-  ];
+/**
+ * The next answer, from one of the segments that follow a base backup.
+ *
+ * @param isToEnd whether the recovery replays the whole archive. One that returns to the time of the files stops at
+ * the next commit, which may be autovacuum's. It is sure to need only the first of these segments.
+ */
+function faultIn({ context }: Family, cluster: string, isToEnd: boolean): Fault {
+  const answer = answers[(seed + faults++) % answers.length] ?? 503;
+  const download = isToEnd ? 2 + Math.floor(random() * 3) : 2;
   context.measure(`the bucket of ${cluster}`, `answers ${answer} from the download ${download} on`);
   return replayFault(`${cluster}-pg18`, download, answer);
 }
@@ -63,7 +66,8 @@ async function failingBucket(family: Family): Promise<void> {
   family.owner.edit((file) => file.deleteIn(["config", "hybrid:apps", 0]));
   const before = await family.archived();
   const failedRun = async (line: string, ...clusters: readonly string[]): Promise<void> => {
-    const all = clusters.map((cluster) => faultIn(family, cluster));
+    // The shared cluster has a database without files.
+    const all = clusters.map((cluster) => faultIn(family, cluster, cluster === "postgres"));
     const fault: Fault = (...request) => all.map((one) => one(...request)).find(Boolean);
     const end = await proxy.during(fault, () => family.hybrid(line));
     checkEnd(context, end, 1, ...clusters.map((cluster) => `${cluster}: the recovery failed`));
@@ -109,7 +113,7 @@ async function failingBucket(family: Family): Promise<void> {
   await context.step("the printed commands for the later rows", async () => {
     const printed = (pattern: RegExp): string => pattern.exec(end.output)?.[1] ?? "--missing";
     const ofImmich = printed(/hybrid (postgres restore \S+ immich)/);
-    const failed = await proxy.during(faultIn(family, "immich-db"), () =>
+    const failed = await proxy.during(faultIn(family, "immich-db", true), () =>
       family.hybrid(ofImmich, yes),
     );
     checkEnd(context, failed, 1, "the recovery failed");
