@@ -1,4 +1,9 @@
-import { becomesReady, type Context, type PodDrill } from "../../grounds/realNode/pods/podDrill";
+import {
+  becomesReady,
+  type Context,
+  type PodDrill,
+  restartsIn,
+} from "../../grounds/realNode/pods/podDrill";
 import { appImage, deploy, remove, type SampleApp } from "./sampleApp";
 import { start, run, prints, refuses } from "../../grounds/realNode/pods/commandLines";
 
@@ -198,6 +203,8 @@ export const commands: PodDrill = {
   run: async (context) => {
     await deploy(context, [pages, flaky, bare, digest]);
     for (const { name } of [pages, flaky, bare]) await becomesReady(context, name);
+    // The command learns of a crash from the pod's status, which can lag behind the node.
+    await context.eventually("restarts of flaky", 1, () => restartsIn(context, "flaky"));
     await context.eventually("the second run", true, async () =>
       (await run(context, "hybrid app logs flaky")).lines.includes("second run"),
     );
