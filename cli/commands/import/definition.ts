@@ -3,7 +3,7 @@ import { defineCommand } from "../../stack/command";
 
 export const importCommand = defineCommand({
   name: "import",
-  summary: "convert a compose file to entries of hybrid:apps",
+  summary: "convert a compose file to applications in hybrid:apps",
   details:
     "It prints no password, and changes no file without --write. Comments list what it cannot carry over, and the preview refuses each value that it marks for your decision. It asks the registries for the user, the ports and the digest of each image.",
   project: false,
@@ -25,7 +25,7 @@ export const importCommand = defineCommand({
     keepPostgres: { description: "keep PostgreSQL as an application, with its superuser" },
     offline: { description: "contact no registry" },
     write: {
-      description: "add the entries to the stack file, and store the old secrets encrypted",
+      description: "add the applications to the stack file, and store the old secrets encrypted",
     },
     yes: {
       ...yesOption,
