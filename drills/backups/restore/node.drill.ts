@@ -147,6 +147,8 @@ export const restoreNode: Declaration = {
         await initStack(estate, owner, { shape: "one-vps", sections: { apps } });
         owner.edit((file) => {
           file.setIn(["config", "hybrid:nodes", 0, "orderedOn"], "2026-01-15");
+          // The table has no price for that day, and the pack refuses a new server without one.
+          file.setIn(["config", "hybrid:policy", "serverEuros"], { "cx33 in fsn1": 6.49 });
         });
         await deployFirst(estate, owner);
       });
