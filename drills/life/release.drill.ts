@@ -5,6 +5,7 @@ import { Connection } from "../../components/kubernetes/connection";
 import { backupNamespace } from "../../config/model/backups/server";
 import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/base/json";
 import { readStackFile } from "../../config/file/stackFile";
+import { useChartOfModule } from "../../features/admission/drill/chartOfModule";
 import { etcdEvents } from "../../simulation/talos/records";
 import type { ApiClient } from "../../lab/kubernetes/apiClient";
 import { type ApiObject, uidOf } from "../../lab/kubernetes/apiObject";
@@ -179,6 +180,12 @@ const updateCompleteExample =
     await context.step("'hybrid up' updates it", () => update(context, cluster));
   };
 
+/** The complete example `home` has Gatekeeper. */
+function updateWithGatekeeper(context: DrillContext): Promise<void> {
+  useChartOfModule(path.join(context.stage.lab.directory, "bin"));
+  return updateCompleteExample(releaseCommit, "home")(context);
+}
+
 /** The objects of 0.2.0 have other field managers. */
 async function updateAndChangeApps(context: DrillContext): Promise<void> {
   const { stage } = context;
@@ -235,8 +242,8 @@ export const releases: readonly Declaration[] = [
   {
     name: "release-home",
     description: "three VMs of the last release are updated without a replacement or a reboot",
-    tools: ownerTools,
-    run: updateCompleteExample(releaseCommit, "home"),
+    tools: [...ownerTools, "gatekeeper"],
+    run: updateWithGatekeeper,
   },
   {
     name: "release-0-6",

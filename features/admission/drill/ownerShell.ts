@@ -1,16 +1,13 @@
-import { cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync } from "node:fs";
 import path from "node:path";
-import { shellWord } from "../../../cli/base/terminal/shell";
 import { passphraseFile } from "../../../cli/stack/passphrase";
 import type { Json } from "../../../config/base/json";
 import { root } from "../../../config/base/root";
-import { programOf } from "../../../drills/grounds/daemons/prerequisites";
 import { deployedValues } from "../../../drills/harness/charts";
 import type { DrillContext } from "../../../drills/harness/drill";
 import type { Owner, Typed } from "../../../drills/harness/owner";
 import { blocksOf } from "../../../drills/harness/runbooks/page";
 import { gatekeeper } from "../chart";
-import { chartDirectory } from "./realGatekeeper";
 
 /** The block of docs/features/admission.md that has a text. @throws Error if there is none */
 export function manualBlock(text: string): string {
@@ -28,21 +25,6 @@ export class OwnerShell {
     public readonly owner: Owner,
     private readonly stack: string,
   ) {}
-
-  /** An update of the chart downloads it for its CRDs. This `helm` takes the chart from Gatekeeper's module instead. */
-  public useChartOfModule(): void {
-    const helm = path.join(this.owner.project, ".tools", "bin", "helm");
-    const script = [
-      "#!/bin/sh",
-      `[ "$1 $2" = "pull ${gatekeeper.chart}" ] || exec ${shellWord(programOf("helm"))} "$@"`,
-      "for directory; do :; done",
-      `cp -R ${shellWord(chartDirectory)} "$directory"`,
-    ].join("\n");
-    mkdirSync(path.dirname(helm), { recursive: true });
-    // It may be a link to the real program, which must not be overwritten.
-    rmSync(helm, { force: true });
-    writeFileSync(helm, script, { mode: 0o700 });
-  }
 
   public attempt(commands: string, input?: string): Promise<Typed> {
     const { project } = this.owner;

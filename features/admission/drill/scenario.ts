@@ -21,6 +21,7 @@ import { checkEnd, requireEnd } from "../../../drills/harness/hybrid";
 import { stack, type Typed } from "../../../drills/harness/owner";
 import { releaseCommits } from "../../../drills/harness/releaseSources";
 import { gatekeeper } from "../chart";
+import { useChartOfModule } from "./chartOfModule";
 import { manualBlock, OwnerShell, type Verdict } from "./ownerShell";
 import { chartDirectory, RealGatekeeper } from "./realGatekeeper";
 import {
@@ -129,7 +130,7 @@ async function deployRelease(scenario: Scenario): Promise<void> {
 async function update(scenario: Scenario): Promise<void> {
   const { context, shell } = scenario;
   shell.owner.install(root);
-  shell.useChartOfModule();
+  useChartOfModule(path.join(shell.owner.project, ".tools", "bin"));
   const end = await shell.owner.hybrid(up(true));
   context.measure("its output", `\n${end.output}`);
   requireEnd(context, end, 0);
