@@ -17,7 +17,7 @@ import type { DrillContext } from "../harness/drill";
 import { readyPodsDuring } from "../grounds/cluster/readyPods";
 import { converge, disagreements, vendorObjects } from "../grounds/cluster/convergence";
 import { checkEnd, requireEnd } from "../harness/hybrid";
-import { stack } from "../harness/owner";
+import { type Owner, stack } from "../harness/owner";
 import { withRelease } from "../grounds/cluster/release";
 import { newStateBackups } from "../grounds/cluster/stateBackups";
 import { appsIn } from "../../config/model/apps/resolved";
@@ -169,7 +169,7 @@ async function update(context: DrillContext, cluster: Cluster): Promise<void> {
 }
 
 const updateCompleteExample =
-  (commit: string, name: string) =>
+  (commit: string, name: string, prepare?: (owner: Owner) => void) =>
   async (context: DrillContext): Promise<void> => {
     const { stage } = context;
     const cluster = await context.step(`${commit} deploys its complete example '${name}'`, () =>
@@ -177,14 +177,9 @@ const updateCompleteExample =
         stage.lab.adopt(readStackFile(path.join(sources, "examples", "complete"), name)),
       ),
     );
+    prepare?.(await stage.owner());
     await context.step("'hybrid up' updates it", () => update(context, cluster));
   };
-
-/** The complete example `home` has Gatekeeper. */
-function updateWithGatekeeper(context: DrillContext): Promise<void> {
-  useChartOfModule(path.join(context.stage.lab.directory, "bin"));
-  return updateCompleteExample(releaseCommit, "home")(context);
-}
 
 /** The objects of 0.2.0 have other field managers. */
 async function updateAndChangeApps(context: DrillContext): Promise<void> {
@@ -243,7 +238,7 @@ export const releases: readonly Declaration[] = [
     name: "release-home",
     description: "three VMs of the last release are updated without a replacement or a reboot",
     tools: [...ownerTools, "gatekeeper"],
-    run: updateWithGatekeeper,
+    run: updateCompleteExample(releaseCommit, "home", useChartOfModule),
   },
   {
     name: "release-0-6",

@@ -2,24 +2,23 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { shellWord } from "../../../cli/base/terminal/shell";
 import { programOf } from "../../../drills/grounds/daemons/prerequisites";
+import type { Owner } from "../../../drills/harness/owner";
 import { gatekeeper } from "../chart";
 import { chartDirectory } from "./realGatekeeper";
 
 /**
- * An update of Gatekeeper downloads its chart for the CRDs. This writes a `helm` that takes the chart from
+ * An update of Gatekeeper downloads its chart for the CRDs. This gives the owner a `helm` that takes the chart from
  * Gatekeeper's module instead. The drill needs the tool `gatekeeper`.
- *
- * @param bin the first directory on the PATH of the program
  */
-export function useChartOfModule(bin: string): void {
-  const helm = path.join(bin, "helm");
+export function useChartOfModule(owner: Owner): void {
+  const helm = path.join(owner.project, ".tools", "bin", "helm");
   const script = [
     "#!/bin/sh",
     `[ "$1 $2" = "pull ${gatekeeper.chart}" ] || exec ${shellWord(programOf("helm"))} "$@"`,
     "for directory; do :; done",
     `cp -R ${shellWord(chartDirectory)} "$directory"`,
   ].join("\n");
-  mkdirSync(bin, { recursive: true });
+  mkdirSync(path.dirname(helm), { recursive: true });
   // It may be a link to the real program, which must not be overwritten.
   rmSync(helm, { force: true });
   writeFileSync(helm, script, { mode: 0o700 });

@@ -130,7 +130,7 @@ async function deployRelease(scenario: Scenario): Promise<void> {
 async function update(scenario: Scenario): Promise<void> {
   const { context, shell } = scenario;
   shell.owner.install(root);
-  useChartOfModule(path.join(shell.owner.project, ".tools", "bin"));
+  useChartOfModule(shell.owner);
   const end = await shell.owner.hybrid(up(true));
   context.measure("its output", `\n${end.output}`);
   requireEnd(context, end, 0);
