@@ -10,7 +10,7 @@ import {
   textAt,
   valueAt,
 } from "../../../config/base/json";
-import { root } from "../../../config/base/root";
+import { chartDirectory } from "../../../drills/grounds/cluster/gatekeeperChart";
 import { adminKubeconfigOf } from "../../../drills/grounds/cluster/cluster";
 import { programOf } from "../../../drills/grounds/daemons/prerequisites";
 import { renderChart } from "../../../drills/harness/charts";
@@ -24,8 +24,6 @@ import { gatekeeper } from "../chart";
 const { namespace } = gatekeeper;
 const webhookPort = 8443;
 const firstHealthPort = 9090;
-
-export const chartDirectory: string = path.join(root, ".tools", "charts", "gatekeeper");
 
 /** Leads the API server to a process at an address. */
 function leadingTo(address: string, object: ApiObject): ApiObject {

@@ -12,6 +12,7 @@ import {
   restoreAtNewHome,
   withEstate,
 } from "../../../drills/grounds/cluster/estate";
+import { chartDirectory, useChartOfModule } from "../../../drills/grounds/cluster/gatekeeperChart";
 import { up } from "../../../drills/grounds/cluster/home";
 import { withRelease } from "../../../drills/grounds/cluster/release";
 import { missingPrerequisites } from "../../../drills/grounds/daemons/prerequisites";
@@ -21,9 +22,8 @@ import { checkEnd, requireEnd } from "../../../drills/harness/hybrid";
 import { stack, type Typed } from "../../../drills/harness/owner";
 import { releaseCommits } from "../../../drills/harness/releaseSources";
 import { gatekeeper } from "../chart";
-import { useChartOfModule } from "./chartOfModule";
 import { manualBlock, OwnerShell, type Verdict } from "./ownerShell";
-import { chartDirectory, RealGatekeeper } from "./realGatekeeper";
+import { RealGatekeeper } from "./realGatekeeper";
 import {
   allowedImage,
   createFaultyDeployment,

@@ -1,10 +1,13 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { shellWord } from "../../../cli/base/terminal/shell";
-import { programOf } from "../../../drills/grounds/daemons/prerequisites";
-import type { Owner } from "../../../drills/harness/owner";
-import { gatekeeper } from "../chart";
-import { chartDirectory } from "./realGatekeeper";
+import { root } from "../../../config/base/root";
+import { gatekeeper } from "../../../features/admission/chart";
+import type { Owner } from "../../harness/owner";
+import { programOf } from "../daemons/prerequisites";
+
+/** The tool `gatekeeper` copies the chart from Gatekeeper's module to here. */
+export const chartDirectory: string = path.join(root, ".tools", "charts", "gatekeeper");
 
 /**
  * An update of Gatekeeper downloads its chart for the CRDs. This gives the owner a `helm` that takes the chart from
