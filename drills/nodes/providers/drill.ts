@@ -249,6 +249,6 @@ export const providers: Declaration = {
   name: "providers",
   description:
     "the real providers of Hetzner and Proxmox take the production example from a killed creation to 'hybrid destroy'",
-  tools: [...ownerTools, "providers"],
+  tools: [...ownerTools, "providers", "etcdctl"],
   run,
 };
