@@ -3,7 +3,7 @@ import { hostname } from "node:os";
 import type { PulumiCli } from "../../../config/base/pulumi/cli";
 import type { ExportedState } from "../../../config/base/pulumi/state";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { tryReadJson } from "../../base/files/tryRead";
+import { tryRead, tryReadJson } from "../../base/files/tryRead";
 import { backendFiles } from "./backendFiles";
 import { RecoveryError } from "./engine";
 import { refreshArguments, withRepeatedUpdates } from "./stateEdits";
@@ -23,7 +23,7 @@ export function removeCorruptAttributes(backendUrl: string): readonly string[] {
   return corrupt;
 }
 
-const isRunning = (pid: number): boolean => {
+const exists = (pid: number): boolean => {
   try {
     process.kill(pid, 0);
     return true;
@@ -32,15 +32,24 @@ const isRunning = (pid: number): boolean => {
   }
 };
 
+/**
+ * A killed process keeps its pid until a parent collects it. The first process of a container may never do that.
+ * Linux also gives this state to a process whose other threads still run.
+ */
+function isZombie(pid: number): boolean {
+  const status = tryRead(`/proc/${pid}/status`)?.toString() ?? "";
+  return /^State:\s+Z/m.test(status) && /^Threads:\s+1$/m.test(status);
+}
+
 /** The process that created a lock. */
 interface LockHolder {
   readonly host: string;
   readonly pid: number;
 }
 
-/** Whether a process ran on this machine and no longer exists. */
+/** Whether a process ran on this machine and has ended. */
 export const isDeadLocalProcess = ({ host, pid }: LockHolder): boolean =>
-  host === hostname() && !isRunning(pid);
+  host === hostname() && (isZombie(pid) || !exists(pid));
 
 const holdersIn = (output: string): readonly LockHolder[] =>
   [...output.matchAll(/created by [^@\s]+@(\S+) \(pid (\d+)\)/g)].map(([, host = "", pid]) => ({
