@@ -14,7 +14,11 @@ export interface Machine {
    * @throws when it is absent and a patch is unknown
    */
   readonly setting: (kind: string | undefined, ...path: readonly string[]) => unknown;
-  /** The same in the known patches only. */
+  /**
+   * The same in the known patches only.
+   *
+   * @throws when all patches are unknown, as after a transformation that computes the list
+   */
   readonly knownSetting: (kind: string | undefined, ...path: readonly string[]) => unknown;
   readonly ofKind: (kind: string | undefined) => readonly MachineDocument[];
   /** Throws when a patch is unknown. */
@@ -36,7 +40,10 @@ export function machineOf(resource: ResourceValidationArgs): Machine | undefined
       if (value === undefined) requireAll();
       return value ?? undefined;
     },
-    knownSetting: (kind, ...path) => settingAt(ofKind(documents, kind), ...path) ?? undefined,
+    knownSetting: (kind, ...path) => {
+      if (documents.length === 0) requireAll();
+      return settingAt(ofKind(documents, kind), ...path) ?? undefined;
+    },
     ofKind: (kind) => ofKind(documents, kind),
   };
 }

@@ -57,22 +57,13 @@ function chartChecks(program: Program, report: Report): readonly (() => void)[] 
   });
 }
 
+interface MachineFault {
+  readonly resource: ResourceValidationArgs;
+  readonly fault: Fault;
+}
+
 /** One finding for all nodes with a fault, so that one exemption allows it. */
-function checkMachines({ inputs, resources }: Program, report: Report): void {
-  const nodes = clusterNodes(resources);
-  const needsTunnel = nodes.length > 1 && nodes.some((node) => nodeText(node, "site") === "vps");
-  const probesOf: Probes = (resource) => {
-    const machine = machineOf(resource);
-    const node = nodes.find(({ name }) => name === resource.name);
-    const address = node && known(() => nodeText(node, "address"))?.value;
-    return machine === undefined ? [] : machineEssentials(machine, { address, needsTunnel });
-  };
-  const found = inputs.flatMap((resource) =>
-    probesOf(resource).flatMap((probe) => {
-      const fault = probe();
-      return fault === false ? [] : [{ resource, fault }];
-    }),
-  );
+function reportMachines(found: readonly MachineFault[], probesOf: Probes, report: Report): void {
   const lastByPath = new Map(found.map((entry) => [entry.fault.path, entry]));
   for (const [path, { fault, resource }] of lastByPath) {
     const patched = found
@@ -88,6 +79,29 @@ function checkMachines({ inputs, resources }: Program, report: Report): void {
       isNew: true,
       isDeployed: () => patched.some((machine) => isDeployed(machine, probesOf, fault)),
     });
+  }
+}
+
+function checkMachines({ inputs, resources }: Program, report: Report): void {
+  const nodes = clusterNodes(resources);
+  const needsTunnel = nodes.length > 1 && nodes.some((node) => nodeText(node, "site") === "vps");
+  const probesOf: Probes = (resource) => {
+    const machine = machineOf(resource);
+    const node = nodes.find(({ name }) => name === resource.name);
+    const address = node && known(() => nodeText(node, "address"))?.value;
+    return machine === undefined ? [] : machineEssentials(machine, { address, needsTunnel });
+  };
+  const found: MachineFault[] = [];
+  try {
+    checkEach(inputs, (resource) => {
+      checkEach(probesOf(resource), (probe) => {
+        const fault = probe();
+        if (fault !== false) found.push({ resource, fault });
+      });
+    });
+  } finally {
+    // A node whose patches are unknown hides no fault of the others.
+    reportMachines(found, probesOf, report);
   }
 }
 

@@ -5,7 +5,7 @@ import { localPathVolumes } from "../../../components/talos/volumes";
 import { clusterMtu } from "../../../config/model/network/mtuChain";
 import { overridesKeepTheClusterWorking } from "../../../policies/rules/network/overridesKeepTheClusterWorking";
 import { settings } from "../../support/settings";
-import { violationsOf } from "../../support/violationsOf";
+import { unknown, violationsOf } from "../../support/violationsOf";
 import { cluster, configuration, node, release } from "../subjects";
 
 const network = { type: "hybrid:cluster:ClusterNetwork", name: "network" };
@@ -22,21 +22,31 @@ const ownDocuments = [
   ...localPathVolumes(20, 64),
 ];
 
+const homeNode = (patches: readonly object[]) => [
+  node("home-0", { site: "home" }),
+  configuration(
+    "home-0",
+    [...ownDocuments, ...patches].map((patch) => stringify(patch)),
+  ),
+];
+
+function cilium(values: ChartValues) {
+  const merged = mergeValues(ciliumValues(clusterMtu(settings().sites)), values);
+  return { ...release("cilium", merged, { name: "cilium" }), parent: network };
+}
+
+const removalOf = (message: string): string => /Fix: remove (.*) from /.exec(message)?.[1] ?? "";
+
 /** What the fixes remove. */
 async function removals(values: ChartValues, ...patches: readonly object[]) {
-  const merged = mergeValues(ciliumValues(clusterMtu(settings().sites)), values);
   const { violations, unchecked } = await violationsOf(overridesKeepTheClusterWorking, [
     cluster,
-    node("home-0", { site: "home" }),
-    configuration(
-      "home-0",
-      [...ownDocuments, ...patches].map((patch) => stringify(patch)),
-    ),
-    { ...release("cilium", merged, { name: "cilium" }), parent: network },
+    ...homeNode(patches),
+    cilium(values),
   ]);
   expect(unchecked).toEqual([]);
   expect(violations.join()).not.toContain("quiet");
-  return violations.map((message) => /Fix: remove (.*) from /.exec(message)?.[1]);
+  return violations.map(removalOf);
 }
 
 const envoy = (...list: readonly string[]) => ({
@@ -82,4 +92,39 @@ it.each<[readonly object[], readonly string[]]>([
   [localPathVolumes(5, 64), []],
 ])("the patches %j need the removal of %j", async (patches, expected) => {
   expect(await removals({}, ...patches)).toEqual(expected);
+});
+
+describe("a node whose patches are all unknown, such as after a transformation", () => {
+  const unknownNode = { ...configuration("vps-0", []), inputs: { configPatches: unknown } };
+
+  async function verdictOn(values: ChartValues, ...patches: readonly object[]) {
+    const { violations, unchecked } = await violationsOf(overridesKeepTheClusterWorking, [
+      cluster,
+      node("vps-0", { site: "vps" }),
+      unknownNode,
+      ...homeNode(patches),
+      cilium(values),
+    ]);
+    expect(unchecked.join()).toContain("configPatches");
+    return violations.map(removalOf);
+  }
+
+  const noForwarding = { machine: { features: { hostDNS: { forwardKubeDNSToHost: false } } } };
+  const ownPool = {
+    mode: "cluster-pool",
+    operator: { clusterPoolIPv4PodCIDRList: ["10.244.0.0/16"] },
+  };
+
+  it.each<[ChartValues, readonly object[]]>([
+    [{}, []],
+    [{ ipam: ownPool }, []],
+    [{ bpf: { masquerade: true, hostLegacyRouting: false } }, [noForwarding]],
+  ])("is unchecked, and not refused, with Cilium's values %j", async (values, patches) => {
+    expect(await verdictOn(values, ...patches)).toEqual([]);
+  });
+
+  it("hides no fault of a chart or of another node", async () => {
+    const found = await verdictOn({ agent: false }, { cluster: { coreDNS: { disabled: true } } });
+    expect(found.toSorted()).toEqual(["agent", "cluster.coreDNS.disabled"]);
+  });
 });
