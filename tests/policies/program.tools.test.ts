@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { rules as allRules } from "../../policies/rules";
 import { root } from "../support/engine";
-import { type Subject, urnOf } from "../support/violationsOf";
+import { type Subject, unknown, urnOf } from "../support/violationsOf";
 import { EngineAnalysis } from "./engineAnalysis";
 import { homeProgram } from "./homeProgram";
 import { offeredIn } from "./permissions";
@@ -291,5 +291,27 @@ describe("a property that a preview does not know", () => {
     }
 
     expect(silent).toEqual([]);
+  });
+});
+
+describe("a transformation that computes each list of patches", () => {
+  it("is refused only by the rules that need the labels or taints of a node", async () => {
+    const transformed = program.map((subject) =>
+      ofType("ConfigurationApply")(subject)
+        ? { ...subject, inputs: { ...subject.inputs, configPatches: unknown } }
+        : subject,
+    );
+    const refusing: string[] = [];
+    for (const rule of rules.filter(({ enforcementLevel }) => enforcementLevel !== "advisory")) {
+      const { violations } = await verdictOf(rule, { program: transformed });
+      if (violations.length > 0) refusing.push(rule.name);
+    }
+
+    expect(refusing.toSorted()).toEqual([
+      "device-plugin-stays-on-gpu-nodes",
+      "gpu-pods-run-on-gpu-nodes",
+      "pods-can-be-scheduled",
+      "quorum-members-are-odd",
+    ]);
   });
 });

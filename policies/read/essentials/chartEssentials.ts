@@ -49,8 +49,8 @@ function ciliumNetwork(
   const usesKubePrism = (): boolean =>
     /^(localhost|127\.0\.0\.1)$/.test(String(value("k8sServiceHost"))) &&
     machines.every(
-      ({ knownSetting }) =>
-        String(knownSetting(undefined, "machine", "features", "kubePrism", "port")) ===
+      ({ setting }) =>
+        String(setting(undefined, "machine", "features", "kubePrism", "port")) ===
         String(value("k8sServicePort")),
     );
   const capabilities = (container: string, needed: readonly string[]): Probe => {

@@ -128,3 +128,14 @@ describe("a node whose patches are all unknown, such as after a transformation",
     expect(found.toSorted()).toEqual(["agent", "cluster.coreDNS.disabled"]);
   });
 });
+
+it("leaves Cilium's API server unchecked while the patch with KubePrism is unknown", async () => {
+  const { violations, unchecked } = await violationsOf(overridesKeepTheClusterWorking, [
+    cluster,
+    node("home-0", { site: "home" }),
+    configuration("home-0", [unknown, stringify(region("home"))]),
+    cilium({}),
+  ]);
+  expect(violations).toEqual([]);
+  expect(unchecked.join()).toContain("configPatches");
+});
