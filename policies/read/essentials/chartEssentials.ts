@@ -1,4 +1,5 @@
 import { elementReaders, toStrings, valueAt } from "../../../config/base/values";
+import { known } from "../../engine/unknown";
 import { eligibleNodes, type ProgramNode } from "../placement";
 import type { NodeMachine } from "../programMachines";
 import type { Release } from "../releases";
@@ -25,6 +26,15 @@ function probing({ value }: Release) {
   };
 }
 
+/** One machine that passes the test decides, even if the patches of the others are unknown. */
+const someMachine = (
+  machines: Cluster["machines"],
+  test: (machine: NodeMachine) => boolean,
+): boolean => machines.some((machine) => known(() => test(machine))?.value) || machines.some(test);
+
+const podSubnetsOf = ({ knownSetting }: NodeMachine): string =>
+  toStrings(knownSetting(undefined, "cluster", "network", "podSubnets")).join();
+
 const agentStops = "Cilium's agent would not start";
 const needsOtherRouting = `${agentStops} with the host routing that Talos's resolver needs`;
 
@@ -36,21 +46,18 @@ function ciliumNetwork(
   const { isTrue, notOff, notOn, hasReplicas } = probing(release);
   const usesLegacyRouting = (): boolean =>
     isTrue("bpf.hostLegacyRouting") || !isTrue("bpf.masquerade");
-  const podSubnets = (): readonly string[] =>
-    machines.map(({ knownSetting }) =>
-      toStrings(knownSetting(undefined, "cluster", "network", "podSubnets")).join(),
-    );
-  const lacksIpv6 = (): boolean => !podSubnets().some((subnets) => subnets.includes(":"));
+  const lacksIpv6 = (): boolean =>
+    !someMachine(machines, (machine) => podSubnetsOf(machine).includes(":"));
+  const pool = (): string => [value("ipam.operator.clusterPoolIPv4PodCIDRList")].flat().join();
   const hasOwnPool = (): boolean =>
     value("ipam.mode") === "cluster-pool" &&
-    podSubnets().every(
-      (subnets) => subnets === [value("ipam.operator.clusterPoolIPv4PodCIDRList")].flat().join(),
-    );
+    !someMachine(machines, (machine) => podSubnetsOf(machine) !== pool());
   const usesKubePrism = (): boolean =>
     /^(localhost|127\.0\.0\.1)$/.test(String(value("k8sServiceHost"))) &&
-    machines.every(
+    !someMachine(
+      machines,
       ({ setting }) =>
-        String(setting(undefined, "machine", "features", "kubePrism", "port")) ===
+        String(setting(undefined, "machine", "features", "kubePrism", "port")) !==
         String(value("k8sServicePort")),
     );
   const capabilities = (container: string, needed: readonly string[]): Probe => {
@@ -139,7 +146,8 @@ function ciliumNetwork(
     faultIf(
       () =>
         !usesLegacyRouting() &&
-        machines.some(
+        someMachine(
+          machines,
           ({ knownSetting }) =>
             knownSetting(undefined, "machine", "features", "hostDNS", "forwardKubeDNSToHost") !==
             false,

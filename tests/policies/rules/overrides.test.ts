@@ -123,6 +123,14 @@ describe("a node whose patches are all unknown, such as after a transformation",
     expect(await verdictOn(values, ...patches)).toEqual([]);
   });
 
+  it.each<[ChartValues, string]>([
+    [{ k8sServicePort: 7446 }, "k8sServiceHost and k8sServicePort"],
+    [{ ipam: { mode: "cluster-pool" } }, "ipam.mode"],
+    [{ bpf: { masquerade: true, hostLegacyRouting: false } }, "bpf.hostLegacyRouting"],
+  ])("does not hide that %j breaks another node", async (values, removal) => {
+    expect(await verdictOn(values)).toEqual([removal]);
+  });
+
   it("hides no fault of a chart or of another node", async () => {
     const found = await verdictOn({ agent: false }, { cluster: { coreDNS: { disabled: true } } });
     expect(found.toSorted()).toEqual(["agent", "cluster.coreDNS.disabled"]);
