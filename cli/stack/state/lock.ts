@@ -33,7 +33,7 @@ const exists = (pid: number): boolean => {
 };
 
 /**
- * A killed process keeps its pid until a parent collects it. The first process of a container may never do that.
+ * A killed process keeps its pid until a parent reaps it. PID 1 of a container may never do that.
  * Linux also gives this state to a process whose other threads still run.
  */
 function isZombie(pid: number): boolean {

@@ -1,3 +1,4 @@
+import fs from "node:fs";
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeadLocalProcess } from "../../../cli/stack/state/lock";
@@ -10,33 +11,38 @@ async function untilState(pid: number, state: string): Promise<void> {
   while (statOf(pid)[0] !== state) await sleep(10);
 }
 
-/** Calls `check` with a process whose parent never collects its children, like the first process of some containers. */
-async function withUncollectedProcess(check: (pid: number) => Promise<void>): Promise<void> {
-  const controller = new AbortController();
+/** Calls `check` with a process whose parent never reaps its children, like PID 1 of some containers. */
+async function withUnreapedProcess(check: (pid: number) => Promise<void>): Promise<void> {
+  // The child prints its pid only once `sleep` has replaced the shell, which would reap it.
+  const child = `until grep -qx sleep /proc/$PPID/comm; do :; done; echo $$; exec sleep 600`;
+  let group: number | undefined;
   let end: Promise<unknown> | undefined;
-  const pid = await new Promise<number>((resolve) => {
-    // The child prints its pid only once `sleep` has replaced the shell, which would collect it.
-    const child = `until grep -qx sleep /proc/$PPID/comm; do :; done; echo $$; exec sleep 600`;
+  const pid = await new Promise<number>((resolve, reject) => {
     end = run("sh", ["-c", `sh -c '${child}' & exec sleep 600`], {
-      signal: controller.signal,
       interrupts: "group",
-      onOutput: (text) => {
-        resolve(Number(text));
+      onStart: (parent) => {
+        group = parent.pid;
+        parent.stdout?.once("data", (text: Buffer) => {
+          resolve(Number(text.toString()));
+        });
       },
-    });
+    }).then(({ output }) => {
+      reject(new Error(`the shell has ended: ${output}`));
+    }, reject);
   });
   try {
     await check(pid);
   } finally {
-    if (statOf(pid)[0] !== "Z") process.kill(pid, "SIGKILL");
-    controller.abort();
+    if (group !== undefined) process.kill(-group, "SIGKILL");
     await end;
   }
 }
 
+afterEach(() => jest.restoreAllMocks());
+
 describe("the holder of a lock", () => {
-  it("is dead after a kill, even if no parent has collected it", () =>
-    withUncollectedProcess(async (pid) => {
+  it("is dead after a kill, even if no parent has reaped it", () =>
+    withUnreapedProcess(async (pid) => {
       expect(isDead(pid)).toBe(false);
       process.kill(pid, "SIGKILL");
       await untilState(pid, "Z");
@@ -44,9 +50,14 @@ describe("the holder of a lock", () => {
     }));
 
   it("is not dead while it is suspended, such as by Ctrl-Z", () =>
-    withUncollectedProcess(async (pid) => {
+    withUnreapedProcess(async (pid) => {
       process.kill(pid, "SIGSTOP");
       await untilState(pid, "T");
       expect(isDead(pid)).toBe(false);
     }));
+
+  it("is not dead if only its main thread has ended", () => {
+    jest.spyOn(fs, "readFileSync").mockReturnValueOnce("State:\tZ (zombie)\nThreads:\t2\n");
+    expect(isDead(process.pid)).toBe(false);
+  });
 });
