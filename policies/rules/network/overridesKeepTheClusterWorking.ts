@@ -92,17 +92,19 @@ function checkMachines({ inputs, resources }: Program, report: Report): void {
     return machine === undefined ? [] : machineEssentials(machine, { address, needsTunnel });
   };
   const found: MachineFault[] = [];
-  try {
-    checkEach(inputs, (resource) => {
-      checkEach(probesOf(resource), (probe) => {
-        const fault = probe();
-        if (fault !== false) found.push({ resource, fault });
-      });
+  const searches = inputs.map((resource) => () => {
+    checkEach(probesOf(resource), (probe) => {
+      const fault = probe();
+      if (fault !== false) found.push({ resource, fault });
     });
-  } finally {
-    // A node whose patches are unknown hides no fault of the others.
-    reportMachines(found, probesOf, report);
-  }
+  });
+  // A node whose patches are unknown hides no fault of the others.
+  collectUnknowns([
+    ...searches,
+    () => {
+      reportMachines(found, probesOf, report);
+    },
+  ]);
 }
 
 /** People paste whole files into the overrides. The plan names every value that they replace, and this rule the fatal ones. */
