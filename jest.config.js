@@ -70,7 +70,7 @@ module.exports = {
   projects: [
     // `make test`
     layer("unit", [
-      "<rootDir>/tests/{catalog,cli,components,config,features,sdks,tools}/**/*.test.ts",
+      "<rootDir>/tests/{catalog,cli,components,config,features,migrations,sdks,tools}/**/*.test.ts",
       "<rootDir>/features/*/tests/*.test.ts",
       "<rootDir>/examples/components/*.test.ts",
     ]),
