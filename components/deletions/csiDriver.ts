@@ -8,7 +8,7 @@ import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { mayConnectTo } from "../../config/base/pulumi/simulatedRun";
 import { deployedResources } from "../../config/base/pulumi/stackState";
 import { typeOfUrn, typesOfUrn, urnOfProvider } from "../../config/base/pulumi/urn";
-import { isRepair } from "../../config/checks/common/tolerance";
+import { isRepair } from "../../config/base/pulumi/repairRun";
 import { ConfigError, formatProblem } from "../../config/problems/configError";
 import { editFix, type Fix, settingFix, textFix } from "../../config/problems/fix";
 import type { Problem } from "../../config/problems/problem";

@@ -3,7 +3,7 @@ import * as proxmox from "@bpg/pulumi-proxmoxve";
 import * as pulumi from "@pulumi/pulumi";
 import { messageOf } from "../../config/base/messageOf";
 import { isSimulated } from "../../config/base/pulumi/simulatedRun";
-import { isRepair } from "../../config/checks/common/tolerance";
+import { isRepair } from "../../config/base/pulumi/repairRun";
 import {
   checkByHand,
   type GroupVerdict,

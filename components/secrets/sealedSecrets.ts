@@ -5,7 +5,7 @@ import { charts } from "../../catalog";
 import { deployedResources } from "../../config/base/pulumi/stackState";
 import { sealingCertificateOf } from "../../config/base/secrets/sealingCertificate";
 import { keyringOf, sealingSecretName } from "../../config/base/secrets/sealingKeys";
-import { isRepair } from "../../config/checks/common/tolerance";
+import { isRepair } from "../../config/base/pulumi/repairRun";
 import type { ClusterPlacement } from "../../config/model/nodes/placement";
 import { ConfigError, formatProblem } from "../../config/problems/configError";
 import { isError } from "../../config/problems/problem";

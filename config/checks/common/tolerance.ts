@@ -1,9 +1,7 @@
 import type { ReadState } from "../../base/pulumi/cli";
-import { isRestore } from "../../base/pulumi/restoreRun";
+import { isRepair } from "../../base/pulumi/repairRun";
 import { type JsonObject, textAt } from "../../base/json";
-import { isRecovery } from "../../base/pulumi/recoveryRun";
 import type { Problem, ResourcePattern } from "../../problems/problem";
-import { replacedNode } from "../../base/pulumi/replaceRun";
 
 /* A check that is newer than a stack file stops only the deployment that would create its fault. */
 
@@ -39,8 +37,7 @@ export const tolerateDeployed =
 /** Environment variable of an offline preview whose empty state stands for that of a real stack. */
 export const unknownStateVariable = "HYBRID_UNKNOWN_STATE";
 
-/** Whether the program runs for a restore, a recovery or the replacement of a node. */
-export const isRepair = (): boolean => isRestore() || isRecovery() || replacedNode() !== undefined;
+export { isRepair };
 
 /** For the program. During a repair, the state lacks resources that were deployed. */
 export const toleranceOfRun = (readState: ReadState): Tolerance =>

@@ -2,8 +2,7 @@ import { z } from "zod";
 import { releaseVersion } from "../../sections/values/formats";
 import { tryParseJson } from "../../base/json";
 
-/** Environment variable that `hybrid upgrade` sets for its Pulumi runs: `HeldVersions` as JSON. */
-export const upgradeVariable = "HYBRID_UPGRADE";
+export { upgradeVariable } from "../../base/pulumi/repairRun";
 
 /** The parts of Kubernetes in the order of an upgrade. None may be newer than an API server. */
 export const kubernetesParts = ["apiServer", "controllers", "kubelet"] as const;
