@@ -1,0 +1,25 @@
+/**
+ * The findings of the checks that `hybrid:policy.exemptions` can allow, by the name that it takes as `rule`.
+ * The policy pack reads the same list of exemptions, and leaves these to the program.
+ */
+export const findingNames = [
+  "backups-leave-the-cluster",
+  "bucket-endpoints-omit-the-bucket",
+  "cnames-stand-alone",
+  "databases-are-not-on-shares",
+  "devices-are-not-directories",
+  "discovery-is-outside-the-cluster",
+  "dns-target-is-not-a-tunnel",
+  "extension-services-are-configured",
+  "gateway-address-is-announced",
+  "gpus-are-supported",
+  "images-take-their-overrides",
+  "login-names-are-unique",
+  "oidc-clients-are-used",
+  "overrides-fit-a-new-cluster",
+  "postgres-images-fit-the-operator",
+  "postgres-images-have-the-extensions",
+  "shares-are-nfs-exports",
+] as const;
+
+export type FindingName = (typeof findingNames)[number];
