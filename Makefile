@@ -7,21 +7,12 @@ SHELL := /bin/bash
 
 include tools/scripts/variables.mk
 
-# An empty STACK is refused: it comes from an unset variable of the user's shell.
-stack = $(if $(filter undefined,$(origin STACK)),prod,$(call required,STACK,STACK=<name>))
-IS_LAB := $(call is_one_of,lab,$(value STACK))
-
 # Stops before any tool is built. cli/base/lab/linux.ts does the same for the commands.
-LAB_GOALS := lab lab-down drill drills soak setup test-lab test-clusters $(if $(IS_LAB),recover upgrade replace-node)
+LAB_GOALS := drill drills soak setup test-lab test-clusters
 ifneq ($(filter $(LAB_GOALS),$(MAKECMDGOALS)),)
 ifneq ($(shell uname -s),Linux)
 $(error the lab and the drills need Linux, got $(shell uname -s). Fix: run them in a Linux VM)
 endif
-endif
-
-# Tools that were built before their modules moved to tools/go stay up to date.
-ifeq ($(wildcard .tools/bin .tools/module-times),.tools/bin)
-$(shell node tools/scripts/moduleTimes.js)
 endif
 
 BIN := .tools/bin
@@ -37,7 +28,6 @@ STATE_TOOLS := $(BIN)/gofakes3
 RESTIC := .tools/restic/bin/restic
 PACKAGES := node_modules/.ready
 LAB_PACKAGES := drills/node_modules/.ready
-GUARD := bin/tools/planGuard/main.js
 CHART := .tools/charts/gateway-api-crds/Chart.yaml
 
 # Go and npm need a home directory for their caches.
@@ -56,12 +46,9 @@ AGAIN = make $(or $(MAKECMDGOALS),$@)
 go_build = tools/scripts/goBuild.sh $(1) "$(CURDIR)/$@" $(2)
 
 .PHONY: help
-help: ## list the commands
+help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
-	@echo '  Targets for a cluster are aliases of commands: ./hybrid --help, docs/reference/commands.md.'
-	@echo '  STACK=<name> selects the stack; the default is prod.'
-	@echo '  OPTIONS=<options> are passed to pulumi preview: --diff, --json, --policy-pack-config <file> …'
-	@echo '  Switches such as YES=1 take 1, yes, true, 0, no or false. They count only on the command line.'
+	@echo '  The commands for a cluster: ./hybrid --help'
 
 TEST_LAB_TOOLS := build $(LAB_PACKAGES) $(PULUMI) $(LAB_TOOLS) $(HAND_TOOLS) $(MESH_TOOLS) $(ACME_TOOLS) $(STATE_TOOLS) $(RESTIC)
 
@@ -69,50 +56,12 @@ TEST_LAB_TOOLS := build $(LAB_PACKAGES) $(PULUMI) $(LAB_TOOLS) $(HAND_TOOLS) $(M
 setup: $(TEST_LAB_TOOLS) ## install packages and build every tool (minutes, once)
 	@node start.js drills/harness/setup.ts
 
-.PHONY: tools
-tools: build $(PULUMI) $(TALOSCTL) $(BIN)/kubectl $(BIN)/helm ## install what production needs: Pulumi CLI, talosctl, kubectl and helm
-
 .PHONY: build
-build: $(PACKAGES) $(GUARD) $(CHART) ## install what 'pulumi up' needs, except the Pulumi CLI
-
-# A rejected preview ends with its findings. In question mode, make runs the lines with "+" and returns their
-# exit code 1 without a message of its own. It builds nothing in this mode, so a second make does.
-ifeq ($(MAKECMDGOALS)$(findstring n,$(firstword -$(MAKEFLAGS))),preview)
-MAKEFLAGS += --question
-ALWAYS := +
-endif
-
-.PHONY: preview
-preview: $(if $(ALWAYS),,build $(PULUMI)) ## preview a stack offline with the policy pack; LIVE=1 compares it with the deployed stack
-	@$(if $(ALWAYS),+MAKEFLAGS= $(MAKE) --silent --no-print-directory AGAIN='make preview' build $(PULUMI))
-	@$(if $(call is_off,TYPES),,$(ALWAYS)tools/scripts/programTypes.sh || exit 1)
-	@$(ALWAYS)node start.js released/cli/preview/main.ts $(stack) $(call flag,LIVE,--live) $(options) || exit 1
-
-.PHONY: plan-guard
-plan-guard: build ## check the JSON of a preview before it is applied: PLAN=<file> (docs/pulumi/plan-guard.md)
-	@node start.js released/cli/planGuard/main.ts $(options) -- \
-		$(call required,PLAN,pulumi preview --json --show-sames > plan.json && make plan-guard PLAN=plan.json)
+build: $(PACKAGES) $(CHART) ## install what 'pulumi up' needs, except the Pulumi CLI
 
 # The lab renders only the owner's charts with Helm.
 OWN_CHARTS := $(shell grep -rliE --include='*.ts' 'helm|chart' custom 2>/dev/null)
 CLUSTER_TOOLS := $(PULUMI) build $(LAB_TOOLS) $(if $(OWN_CHARTS),$(BIN)/helm)
-
-# Only the command line selects the stack file of the lab.
-ifneq ($(filter FILE,$(ON_COMMAND_LINE)),)
-lab_file = $(call required,FILE,make lab FILE=<stack file>)
-else ifneq ($(filter STACK,$(ON_COMMAND_LINE)),)
-lab_file = $(if $(IS_LAB),,Pulumi.$(stack).yaml)
-endif
-
-# With two jobs, downloads run while a tool compiles.
-.PHONY: lab
-lab: ## deploy the cluster on this machine, with simulated Hetzner, Proxmox and Talos: FILE=<stack file> VERBOSE=1
-	@$(MAKE) --jobs=2 --silent --no-print-directory AGAIN='make lab' $(CLUSTER_TOOLS)
-	@node start.js lab/makeLab.ts $(call flag,VERBOSE,--verbose) $(lab_file)
-
-.PHONY: lab-down
-lab-down: $(PACKAGES) ## stop the processes of 'make lab' and delete its files
-	@node start.js lab/makeLabDown.ts
 
 # The `tools` of a drill are programs of $(BIN), or sets TOOLS_<name>. A drill.mk has further sets, and their rules.
 tools = $(foreach name,$(1),$(or $(TOOLS_$(name)),$(BIN)/$(name)))
@@ -172,59 +121,6 @@ soak: setup ## run all drills and tests with more repetitions, for hours: ROUNDS
 bench: build $(PULUMI) $(if $(call is_one_of,lab readme,$(or $(value NAME),readme)),$(LAB_TOOLS)) $(if $(call is_one_of,waiting,$(or $(value NAME),waiting)),$(call tools,cluster kubectl helm talosctl gofakes3 restic)) $(if $(call is_one_of,restore,$(or $(value NAME),restore)),$(call tools,control-plane gofakes3 restic)) ## measure, and write docs/development/benchmarks.md; NAME=<name> only prints one benchmark; ROUNDS=<number>
 	@ROUNDS=$(call argument,ROUNDS,3) node start.js drills/bench/main.ts $(call optional,NAME)
 
-.PHONY: recover
-recover: build $(PULUMI) ## make a stack usable after a killed run: STACK=<name>
-	@node start.js $(if $(IS_LAB),lab/recover/main.ts,released/cli/recover/main.ts $(stack))
-
-.PHONY: upgrade
-upgrade: build $(PULUMI) $(TALOSCTL) $(BIN)/kubectl $(if $(IS_LAB),$(BIN)/etcdctl) ## upgrade Talos and Kubernetes, node by node: STACK=<name> GPU=1 YES=1 ABANDON=1
-	@node start.js $(if $(IS_LAB),lab,released/cli)/upgrade/main.ts \
-		$(call flag,YES,--yes) $(call flag,GPU,--gpu) $(call flag,ABANDON,--abandon) -- $(stack)
-
-.PHONY: doctor
-doctor: $(PACKAGES) ## check the requirements of a deployment, read-only: STACK=<name> OPTIONS=--json
-	@$(NODE_ON_OWN_PATH) start.js released/cli/doctor/main.ts --stack $(stack) $(options)
-
-.PHONY: credentials
-credentials: build $(PULUMI) ## write kubeconfig and talosconfig with new client certificates: STACK=<name>
-	@node start.js released/cli/credentials/main.ts $(stack)
-
-.PHONY: replace-node
-replace-node: build $(PULUMI) $(TALOSCTL) $(BIN)/kubectl $(if $(IS_LAB),$(BIN)/etcdctl) ## replace the server or VM of a lost or faulty node: STACK=<name> NODE=<name>
-	@node start.js $(if $(IS_LAB),lab,released/cli)/replaceNode/main.ts STACK=$(stack) NODE=$(call argument,NODE) \
-		$(foreach name,$(SWITCHES_replace-node),$(call flag,$(name),$(name)=1))
-
-.PHONY: state-backup
-state-backup: build $(PULUMI) ## back up the state, encrypted: STACK=<name> or all, REMOTE=<remote> (backup.yaml)
-	@node start.js released/cli/backup/main.ts backup --remote $(call argument,REMOTE) --stack $(call argument,STACK)
-
-.PHONY: state-backups
-state-backups: $(PACKAGES) ## list the backups of the state: REMOTE=<remote>
-	@node start.js released/cli/backup/main.ts list --remote $(call argument,REMOTE)
-
-.PHONY: state-restore
-state-restore: build $(PULUMI) ## restore the state from a backup: STACK=<name> IDENTITY=<file> AT=<time> REMOTE=<remote>
-	@node start.js released/cli/backup/main.ts restore --stack $(stack) --identity $(call argument,IDENTITY) --at $(call argument,AT) \
-		--remote $(call argument,REMOTE) $(call flag,REPLACE,--replace) $(call flag,FORGET_PENDING,--forget-pending)
-
-app = $(call required,APP,make $@ APP=<name in hybrid:apps>)
-
-.PHONY: app-backup
-app-backup: $(PACKAGES) ## back up the volumes of an application now: APP=<name> REPAIR=1 YES=1
-	@node start.js released/cli/appBackups/main.ts backup $(app) '$(call is_on,REPAIR)' '$(call is_on,YES)'
-
-.PHONY: app-backups
-app-backups: $(PACKAGES) ## list the backups of an application: APP=<name>
-	@node start.js released/cli/appBackups/main.ts list $(app)
-
-.PHONY: app-restore
-app-restore: $(PACKAGES) ## restore the volumes of an application: APP=<name> AT=<snapshot> VOLUME=<path> REPLACE=1
-	@node start.js released/cli/appBackups/restore.ts $(app) $(call argument,AT,latest) '$(call is_on,REPLACE)' $(call argument,VOLUME)
-
-.PHONY: render
-render: $(PACKAGES) ## write every node's machine configuration to dist/render
-	@node start.js released/cli/render/main.ts $(stack)
-
 .PHONY: schema
 schema: $(PACKAGES) ## write docs/reference/configuration.md, the editors' schema and the table of rules
 	@node start.js cli/schema/main.ts
@@ -280,11 +176,6 @@ $(PACKAGES): package.json package-lock.json | requirements
 $(LAB_PACKAGES): drills/package.json drills/package-lock.json | $(PACKAGES)
 	@$(STEP) npm-lab "installing packages of the drills" "$(AGAIN)" $(NPM_INSTALL) --prefix drills
 	@touch $@
-
-# CI pipelines of earlier releases run the plan guard at this path.
-$(GUARD): Makefile
-	@mkdir -p $(@D)
-	@printf 'require("../../../%s");\n' tools/loader/typescript.js released/cli/planGuard/main.ts >$@
 
 # cli/base/tools/recipes.ts has the releases and builds of these tools. Each is installed again after a change of its module.
 INSTALL := node start.js cli/base/tools/makeRule.ts

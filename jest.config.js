@@ -1,4 +1,5 @@
 const { hash } = require("node:crypto");
+const { entries } = require("./tools/loader/entries.js");
 
 // Commands quote no logs in CI. The tests give the same result there, and set the variable where they need it.
 delete process.env.CI;
@@ -42,11 +43,9 @@ const layer = (name, testMatch, extra = {}) => ({
     "^.+\\.ts$": [swc, { jsc: typescript, sourceMaps: true }],
     [`/node_modules/(${modules})/.+\\.m?js$`]: [swc, { jsc: { target: "es2023" } }],
   },
-  moduleNameMapper: {
-    "^hybrid$": "<rootDir>/api.ts",
-    "^hybrid/((catalog|components|config)(/.+)?)$": "<rootDir>/$1",
-  },
-  resolver: "<rootDir>/tests/jest/resolver.js",
+  moduleNameMapper: Object.fromEntries(
+    Object.entries(entries).map(([name, source]) => [`^${name}$`, `<rootDir>/${source}`]),
+  ),
   transformIgnorePatterns: [`/node_modules/(?!(${modules})/)`],
   modulePathIgnorePatterns: [
     "<rootDir>/bin/",

@@ -1,6 +1,7 @@
 import { projectDirectory } from "../config/base/root";
 import { exitCodeOf, exitCodes } from "./base/command/exitCodes";
 import { command, runMain } from "./base/command/runMain";
+import { isInsideLab } from "./base/lab/insideLab";
 import { thisMachine } from "./base/machine";
 import { nodeAdvisory } from "./base/tools/nodeAdvisory";
 import { commands } from "./commandLine/commands";
@@ -18,7 +19,7 @@ async function complete(words: readonly string[]): Promise<number> {
 const words = process.argv.slice(2);
 if (words[0] === completeWord) runMain(() => complete(words.slice(1)));
 else {
-  const advisory = nodeAdvisory(process.versions.node);
+  const advisory = isInsideLab() ? undefined : nodeAdvisory(process.versions.node);
   // Each new shell runs `hybrid completion`, and a script may read both streams of `--json`.
   if (advisory && words[0] !== "completion" && !words.includes("--json")) {
     console.error(`warning: node: ${advisory.seen}.\n  Fix: ${advisory.fix}`);

@@ -28,7 +28,6 @@ jobs:
           cache: npm
       # The runner's Pulumi would replace the pinned one.
       - run: sudo rm -f /usr/local/bin/pulumi*
-      - run: make tools
       - run: sudo tools/scripts/packages.sh program
       - run: ./hybrid preview --stack prod --summary "$GITHUB_STEP_SUMMARY"
       - if: ${{ !cancelled() }}

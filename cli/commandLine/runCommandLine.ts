@@ -6,15 +6,11 @@ import { commands } from "./commands";
 import { invoke, type Process } from "./invoke";
 
 /** Runs the words after `hybrid`. @returns the exit code @throws the error of the command */
-export async function runCommandLine(
-  words: readonly string[],
-  own: Process,
-  table = commands,
-): Promise<number> {
+export async function runCommandLine(words: readonly string[], own: Process): Promise<number> {
   // The owner may have exported it for a plain preview. `runPulumi` sets it for each preview of ours.
   unsetSkipCheckpoints();
   const { streams } = own.machine;
-  const parsed = parseCommandLine(table, words, {
+  const parsed = parseCommandLine(commands, words, {
     version,
     print: (text) => void streams.stdout.write(text),
     printError: (text) => void streams.stderr.write(text),

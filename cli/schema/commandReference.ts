@@ -79,18 +79,6 @@ A command works in every folder of the project, and installs the tools that it n
 With \`--stack lab\`, \`upgrade\`, \`replace-node\` and \`recover\` work on the [lab](../start/lab.md). The [passphrase](../operate/state-backup.md#the-passphrase) of the stack comes from
 Pulumi's variables, from \`keys/<stack>.passphrase\` or from a question.`;
 
-const aliases = `## Make targets
-
-In a clone, \`make help\` lists targets that are aliases of these commands. \`make state-restore STACK=main REPLACE=1\` is
-\`hybrid state restore --stack main --replace\`. They differ in these points:
-
-- The default stack is \`prod\`. \`make lab\` deploys \`Pulumi.lab.yaml\`, and \`make state-backup\` backs up all stacks.
-- They do not ask for the passphrase, and make replaces their exit codes by its own.
-- A switch, such as \`YES\` or \`LIVE\`, is on with \`1\`, \`yes\` or \`true\`, and off with \`0\`, \`no\` or \`false\`. make refuses other values, and ignores a
-  switch in the environment. \`TYPES=0\` is \`--skip-types\`.
-- Other values, such as \`STACK\`, can also come from the environment. They reach the command unchanged.
-- \`OPTIONS\` is split at spaces outside of quotes: \`OPTIONS="--summary 'my plan.md'"\`. Only a leading \`~/\` is expanded.`;
-
 /** The text of the reference. */
 export function commandReference(): string {
   const codes = (Object.keys(exitCodes) as (keyof typeof exitCodes)[]).map((name) => [
@@ -111,6 +99,5 @@ export function commandReference(): string {
     "## Exit codes",
     compactTable(["code", "meaning"], codes),
     ...all.map(section),
-    aliases,
   ].join("\n\n")}\n`;
 }

@@ -8,7 +8,7 @@ import { reportWait, type TalosRequest } from "./talosWait";
 import { waitCauseOf, waitPage } from "./waitCauses";
 
 /** Prints a fix if the provider's error contains `errorText`. The error remains and nothing is retried. */
-export const printFix = (
+const printFix = (
   hookName: string,
   errorText: string,
   address: pulumi.Output<string>,

@@ -24,7 +24,7 @@ const networkChecks: Readonly<Record<Vendor, string>> = {
     "Check the node's address in hybrid:nodes, and lanCidr and gateway in hybrid:sites.home",
 };
 
-export const foreignMachine = {
+const foreignMachine = {
   error: /signed by unknown authority|certificate required/,
   text: "the machine belongs to another Talos cluster and was not changed",
   // Without partition labels, a reset wipes the whole system disk, including its boot loader.
@@ -36,7 +36,7 @@ export const foreignMachine = {
 } satisfies WaitCause;
 
 /** Talos can hang while it reads the cloud-init drive. */
-export const closedApi = {
+const closedApi = {
   error: /connection refused|ECONNREFUSED/,
   text: "a machine answers, but its Talos API has not started",
   isPartOfBoot: true,

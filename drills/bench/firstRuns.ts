@@ -40,7 +40,7 @@ const firstRun = (name: string, releases: "on" | "off", method: string): Bench =
   method,
   run: async (_directory, say, interruption) => {
     const figures: Figure[] = [];
-    for (const line of ["make preview", "make lab"]) {
+    for (const line of ["./hybrid preview --stack prod", "./hybrid lab"]) {
       interruption.throwIfAborted();
       say(`${line} …`);
       figures.push(...(await measureClone(line, releases)));
@@ -59,6 +59,6 @@ export const firstRuns: readonly Bench[] = [
   firstRun(
     "from-source",
     "off",
-    "Like `first-run`, but with `RELEASES=off`, so each command builds the tools from source. The phases of `make lab` overlap.",
+    "Like `first-run`, but with `RELEASES=off`, so each command builds the tools from source. The phases of `hybrid lab` overlap.",
   ),
 ];

@@ -14,7 +14,6 @@ const otherFolders: readonly string[] = [
   "lib",
   "node_modules",
   "policies",
-  "released",
   "sdks",
   "simulation",
   "tests",

@@ -114,10 +114,10 @@ describe("the command of hybrid credentials", () => {
   });
 
   it("reports a missing stack file in one line", () => {
-    const command = program("cli/credentials/main.ts");
+    const command = [...program("cli/main.ts"), "credentials", "--stack"];
     const options = { cwd: directory, encoding: "utf8" } as const;
     const { status, stderr } = spawnSync(process.execPath, [...command, "mine"], options);
-    expect(status).toBe(1);
+    expect(status).toBe(2);
     expect(stderr).toMatch(/^.*Pulumi\.mine\.yaml.*\n$/);
   });
 });

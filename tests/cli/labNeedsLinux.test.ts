@@ -36,11 +36,9 @@ it.each(["lab", "lab down", "up --stack lab"])(
 );
 
 it.each([
-  ["lab", true],
   ["drill NAME=dns", true],
-  ["upgrade STACK=lab", true],
-  ["upgrade", false],
-  ["tools", false],
+  ["test-lab", true],
+  ["build", false],
 ])("on macOS, make %s is refused: %s", (words, isRefused) => {
   const { status, stderr } = spawnSync("make", ["-n", ...words.split(" ")], {
     cwd: root,

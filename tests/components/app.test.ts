@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { App } from "../../components/app";
-import { reservedNamespaces } from "hybrid/config/checks/apps";
+import { coreNamespaces } from "../../config/model/cluster/installedParts";
 import type { AppSettings } from "../../config/sections/app";
 import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/base/json";
 import { everything, recordGraph } from "../support/programGraph";
@@ -255,6 +255,6 @@ it("reserves every namespace that the program creates", async () => {
   const namespaces = graph.resources
     .filter(({ type }) => type.endsWith(":Namespace"))
     .map(({ properties }) => textAt(properties, "metadata", "name"));
-  expect(namespaces.filter((name) => !reservedNamespaces.has(name))).toEqual([]);
+  expect(namespaces.filter((name) => !coreNamespaces.includes(name))).toEqual([]);
   expect(namespaces.length).toBeGreaterThan(5);
 });

@@ -3,7 +3,7 @@ import { appsInState } from "../../components/apps/deployedApps";
 import type { AppSettings } from "../../config/sections/app";
 import { type Json, objectsAt, textAt } from "../../config/base/json";
 import { dataWarnings, volumeProblems } from "../../config/deployed/apps/changes";
-import { completeApp } from "hybrid/config/planning/apps";
+import { completeAppIn } from "../../config/model/apps/apps";
 import { recordedFile } from "../support/recordedState";
 
 const state = JSON.parse(readFileSync(recordedFile("3ec78f5-apps", "state.json"), "utf8")) as Json;
@@ -13,15 +13,18 @@ const resources = objectsAt(state, "deployment", "resources").map(
 const deployed = appsInState(Object.fromEntries(resources)).filter(({ name }) => name === "api");
 
 const api = (changes: Partial<AppSettings>) =>
-  completeApp({
-    name: "api",
-    image: "a:1",
-    site: "home",
-    hostname: "api.example.org",
-    secrets: { KEY: { generate: 32 } },
-    volumes: { "/var/lib/api": 20 },
-    ...changes,
-  });
+  completeAppIn(
+    {},
+    {
+      name: "api",
+      image: "a:1",
+      site: "home",
+      hostname: "api.example.org",
+      secrets: { KEY: { generate: 32 } },
+      volumes: { "/var/lib/api": 20 },
+      ...changes,
+    },
+  );
 
 describe("a deployed application with a volume and a generated secret", () => {
   it.each<[string, Partial<AppSettings>, readonly string[]]>([

@@ -13,7 +13,8 @@ import { publishedPorts } from "../../components/gateway/publishedPorts";
 import type { AppInput } from "../../config/sections/app";
 import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/base/json";
 import { volumeProblems } from "../../config/deployed/apps/changes";
-import { appSecretKeys, completeApp } from "hybrid/config/planning/apps";
+import { completeAppIn } from "../../config/model/apps/apps";
+import { storedSecretKeys } from "../../config/model/apps/storedSecrets";
 import { CiliumPolicies } from "../support/ciliumPolicies";
 import fc from "../support/properties";
 import { record } from "../support/record";
@@ -25,7 +26,7 @@ const web = { port: 8080, hostname: "a.example.org" };
 async function rendered(...apps: readonly Partial<AppInput>[]) {
   const settings = settingsWith({ apps: apps.map((app) => ({ ...base, ...app })) });
   const configSecrets = Object.fromEntries(
-    appSecretKeys(settings.apps).map((key) => [key, pulumi.secret(`value of ${key}`)]),
+    storedSecretKeys({ apps: settings.apps }).map((key) => [key, pulumi.secret(`value of ${key}`)]),
   );
   const recorded = await record(
     (opts) => settings.apps.map((app) => new App(app.name, { app, settings, configSecrets }, opts)),
@@ -101,7 +102,8 @@ it("a template keeps any text and any value as it is", () => {
     fc.assert(
       fc.property(text, text, (literal, VALUE) => {
         const templates = { "/plain": `${literal} $(VALUE)`, "/json": '"$(VALUE|json)"' };
-        const script = templateScript(completeApp({ ...base, env: { VALUE }, templates })) ?? "";
+        const script =
+          templateScript(completeAppIn({}, { ...base, env: { VALUE }, templates })) ?? "";
         execFileSync("sh", ["-c", script], { cwd: directory, env: { ...process.env, VALUE } });
         const read = (file: string): string => readFileSync(path.join(directory, file), "utf8");
         expect([read("plain"), JSON.parse(read("json"))]).toEqual([`${literal} ${VALUE}`, VALUE]);
@@ -228,7 +230,7 @@ it("a volume is created in its datastore, and stays there", async () => {
   ) as JsonObject;
   const fixes = (datastores: Record<string, string>) =>
     volumeProblems(appsInState(state), [
-      { path: "apps[0]", app: completeApp({ ...app, datastores }) },
+      { path: "apps[0]", app: completeAppIn({}, { ...app, datastores }) },
     ]).map(({ fix }) => fix);
   expect(fixes({ "/a": "bulk" })).toEqual([]);
   expect(fixes({ "/b": "bulk" })).toEqual([

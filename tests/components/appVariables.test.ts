@@ -5,7 +5,7 @@ import { dollarWarnings, escapeDollars, textsOfPod } from "../../components/apps
 import { guardApps } from "../../components/apps/guard";
 import type { AppSettings } from "../../config/sections/app";
 import { type JsonObject, objectAt, objectsAt } from "../../config/base/json";
-import { completeApp } from "hybrid/config/planning/apps";
+import { completeAppIn } from "../../config/model/apps/apps";
 import { validate } from "../../config/validate";
 import { expandVariables } from "../support/expansion";
 import fc from "../support/properties";
@@ -56,7 +56,7 @@ describe("variables, commands and arguments", () => {
   it("reach the container as typed, or get a warning", () => {
     fc.assert(
       fc.property(texts, (text) => {
-        const warnings = dollarWarnings(completeApp({ ...base, env: { VALUE: text } }), []);
+        const warnings = dollarWarnings(completeAppIn({}, { ...base, env: { VALUE: text } }), []);
         expect(expandVariables(escapeDollars(text), defined) === text).toBe(warnings.length === 0);
       }),
     );
@@ -90,7 +90,7 @@ describe("a reference in a variable", () => {
 });
 
 describe("a deployed application with '$$' in a variable", () => {
-  const app = completeApp({ ...base, env: { D: "pa$$word" } });
+  const app = completeAppIn({}, { ...base, env: { D: "pa$$word" } });
   const warningsFor = (type: string, value: string): readonly string[] => {
     const spec = {
       template: { spec: { containers: [{ name: "a", env: [{ name: "D", value }] }] } },

@@ -18,7 +18,7 @@ import { type AppInput, appSchema } from "../../config/sections/app";
 import { databaseServersOf } from "../../config/model/backups/databaseServers";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/json";
 import { scriptFile } from "../../config/base/kubernetes/scriptFile";
-import { completeApp } from "hybrid/config/planning/apps";
+import { completeAppIn } from "../../config/model/apps/apps";
 import { root } from "../../config/base/root";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
@@ -64,7 +64,7 @@ const dumped: AppInput = {
   backupCopies: { "/data/dump": 'echo "${PASSWORD}" | dump --host "$HYBRID_POD" >"$COPY"' },
 };
 
-const resolved = (app: AppInput) => completeApp(appSchema.parse(app));
+const resolved = (app: AppInput) => completeAppIn({}, appSchema.parse(app));
 
 function podOf(app: AppInput, job = backupJob): JsonObject {
   const bucket = settings({ appBackups: backup }).appBackups;

@@ -1,11 +1,11 @@
 /* oxlint-disable typescript/no-deprecated */
 import * as pulumi from "@pulumi/pulumi";
 import type { NodeRow } from "../../components/hybridCluster";
-import { clusterMtu } from "hybrid/components/mtuChain";
+import { clusterMtu } from "../../config/model/network/mtuChain";
 import { ClusterNetwork } from "../../components/platform/clusterNetwork";
 import { seededSecret, serviceSecret } from "../../components/secrets/serviceSecret";
-import { onSite, siteLabelKey } from "hybrid/components/siteLabel";
-import { survivalSummary } from "hybrid/components/survival";
+import { onSite, siteLabelKey } from "../../config/base/kubernetes/siteLabel";
+import { failureImpactSummary as survivalSummary } from "../../config/model/cluster/failureImpact";
 import { TalosNode } from "../../components/talosNode";
 import { root } from "../../config/base/root";
 import { settingsOf } from "../../config/stackSettings";

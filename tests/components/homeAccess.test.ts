@@ -11,7 +11,7 @@ import { setMocks } from "../../components/run/mocks";
 import type { AppInput } from "../../config/sections/app";
 import { type Json, objectsAt, valueAt } from "../../config/base/json";
 import { accessWarnings } from "../../config/deployed/apps/changes";
-import { completeApp } from "hybrid/config/planning/apps";
+import { completeAppIn } from "../../config/model/apps/apps";
 import { failureImpactSummary } from "../../config/model/cluster/failureImpact";
 import type { Settings } from "../../config/sections/settings";
 import { validate } from "../../config/validate";
@@ -201,7 +201,7 @@ describe("in the hybrid cluster", () => {
     );
     const deployed = appsInState(Object.fromEntries(state));
     const warnings = (changes: object) =>
-      accessWarnings(deployed, [completeApp({ ...wiki, site: "home", ...changes })]);
+      accessWarnings(deployed, [completeAppIn({}, { ...wiki, site: "home", ...changes })]);
     expect(warnings({ access: "public" })).toEqual([
       expect.stringContaining(`'wiki' becomes public: ${hostname}, 22/tcp`),
     ]);

@@ -4,7 +4,7 @@ import { resolveOwnNames } from "../../components/platform/ownNames";
 import { nodeDocuments } from "../../components/talos/machineDocuments";
 import { objectsOf } from "../../config/model/features/planObjects";
 import { type JsonObject, objectAt, textAt } from "../../config/base/json";
-import { appSecretKeys } from "hybrid/config/planning/apps";
+import { storedSecretKeys } from "../../config/model/apps/storedSecrets";
 import { mtuChain } from "../../config/model/network/mtuChain";
 import { parseStackFile } from "../../config/file/stackText";
 import { validate } from "../../config/validate";
@@ -206,7 +206,7 @@ describe("the complete example behind a proxy", () => {
   beforeAll(async () => {
     const { sections } = parseStackFile(completeText("home"), features);
     const valid = validate(sections, features).settings;
-    const keys = appSecretKeys(valid?.apps ?? [], valid?.features);
+    const keys = storedSecretKeys({ apps: valid?.apps ?? [], features: valid?.features ?? [] });
     const stored = Object.fromEntries(keys.map((key) => [`apps:${key}`, "secret"]));
     const { requests } = await recordStack(sections, features, undefined, stored);
     objects = requests.map(({ properties }) => properties);

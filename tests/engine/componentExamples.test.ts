@@ -45,20 +45,16 @@ it.each([
   expect(urns).toContainEqual(expect.stringContaining(resource));
 });
 
-it("gives the shortest program the URNs of the one that 0.5.0 documents", async () => {
-  const released = readFileSync(path.join(root, "tests/compatibility/components.ts.txt"), "utf8");
+it("gives the shortest program the same URNs with a stack file and with settings in code", async () => {
   const sections = { ...exampleInput("one-vps"), cluster: { name: "demo" }, gateway: {} };
   const config = Object.fromEntries(
     Object.entries(sections).map(([key, value]) => [`hybrid:${key}`, value]),
   );
-  const before = await preview(released, config);
-  expect([before.code, before.findings]).toEqual([0, null]);
-  expect(before.urns.length).toBeGreaterThan(25);
-  for (const after of [
-    await preview(documentedProgram(), config),
-    await preview(exampleOf("hybridCluster")),
-  ])
-    expect([after.findings, after.urns]).toEqual([null, before.urns]);
+  const fromFile = await preview(documentedProgram(), config);
+  expect([fromFile.code, fromFile.findings]).toEqual([0, null]);
+  expect(fromFile.urns.length).toBeGreaterThan(25);
+  const inCode = await preview(exampleOf("hybridCluster"));
+  expect([inCode.findings, inCode.urns]).toEqual([null, fromFile.urns]);
 });
 
 it("the program for a cluster at home has the settings of the README's stack file, and passes the policy pack", async () => {

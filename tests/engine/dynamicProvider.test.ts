@@ -51,7 +51,7 @@ const pulumi = (...args: readonly string[]): Promise<Finished> =>
 
 beforeAll(async () => {
   for (const name of ["home", "state", "custom"]) mkdirSync(at(name));
-  const loader = ["typescript", "compileCache", "quickStart", "released", "testedSdk"].map(
+  const loader = ["typescript", "compileCache", "quickStart", "entries", "testedSdk"].map(
     (name) => `tools/loader/${name}.js`,
   );
   for (const name of [...loader, "start.js", "package.json", "package-lock.json", "Pulumi.yaml"]) {

@@ -128,7 +128,7 @@ it("render reads encrypted settings, and leaves out encrypted Helm values", asyn
   writeFileSync(file, stackText({ sites: { home: { gateway: undefined } } }) + salt);
   const set = "pulumi config set --stack mine --secret --path";
   await run(`${set} sites.home.gateway 10.2.0.77 && ${set} helmValues.cilium.own hunter2`);
-  const render = `node '${root}/start.js' cli/render/main.ts mine`;
+  const render = `node '${root}/start.js' cli/main.ts render --stack mine`;
   const rendered = await run(`${render} && find dist -type f -exec cat {} +`);
   expect(rendered).toContain("10.2.0.77");
   expect(rendered).not.toContain("hunter2");

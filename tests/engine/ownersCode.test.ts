@@ -3,20 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { documentedCustomFolder } from "../support/documentedCode";
 import { finished, programLinks, root } from "../support/engine";
-import { previewRecordedWith, recordedText, releasesWith } from "../support/recordedState";
-
-/** Imports the named exports of files. */
-const importsOf = (exports: readonly (readonly [file: string, names: readonly string[]])[]) =>
-  exports.map(([file, names], index) => {
-    const renamed = names.map((name) => `${name} as ${name}_${index}`);
-    return `import type { ${renamed.join(", ")} } from "./${file.replace(/\.ts$/, "")}";\n`;
-  });
-
-/** Lines of `<file>: <name> …`. */
-const releasedExports = releasesWith("exports.txt")
-  .flatMap((release) => recordedText(release, "exports.txt").trim().split("\n"))
-  .map((line) => line.split(/:? /))
-  .map(([file = "", ...names]) => [file, names] as const);
+import { previewRecordedWith } from "../support/recordedState";
 
 /** Uses each line of the report of the public API: `value <name>`, or `type <name> <property> …`. */
 const publicApi = readFileSync(path.join(root, "tests/compatibility/api.txt"), "utf8")
@@ -29,19 +16,7 @@ const publicApi = readFileSync(path.join(root, "tests/compatibility/api.txt"), "
     return kind === "type" ? [`export type ${name} = [api.${name}, ${picked.join(", ")}];`] : [];
   });
 
-/** The new places of the exports of 0.1.0. A renamed one is written as `old → new`. */
-const movedExports = readFileSync(path.join(root, "tests/compatibility/moved-exports.tsv"), "utf8")
-  .trim()
-  .split("\n")
-  .slice(1)
-  .map((line) => line.split("\t"))
-  .map(([, file = "", names = ""]) => [file, [...new Set(names.match(/\w+(?=,|$)/g))]] as const);
-
-const ownRequests = `import type { Plan } from "./config/features/plan";
-  declare module "./config/features/plan" { interface Requests { own: number } }
-  export const asks: Plan["asks"] = { own: [1], postgres: [] };`;
-
-/** TypeScript 7 takes a fraction of the time. `releasedTypes.test.ts` uses TypeScript 5, as an owner does. */
+/** TypeScript 7 takes a fraction of the time. */
 const nativeCompiler = path.join(root, "drills/node_modules/typescript-native/bin/tsc");
 
 /** Checks the types of files in a checkout, with the options of `hybrid preview`. @returns the compiler's errors */
@@ -71,20 +46,11 @@ async function typeErrors(files: Readonly<Record<string, string>>): Promise<stri
   }
 }
 
-it("compiles the public API, the index.ts and the exports of earlier releases, and the examples of the manual", async () => {
-  expect(releasedExports.length).toBeGreaterThan(200);
-  expect(movedExports.length).toBeGreaterThan(50);
-  expect(publicApi.length).toBeGreaterThan(40);
-  const programs = releasesWith("index.ts.txt").map(
-    (release) => [`index-${release}.ts`, recordedText(release, "index.ts.txt")] as const,
-  );
+it("compiles the public API and the examples of the manual", async () => {
+  expect(publicApi.length).toBeGreaterThan(20);
   const files = {
-    "ownRequests.ts": ownRequests,
-    ...Object.fromEntries(programs),
     ...documentedCustomFolder(),
     "publicApi.ts": `import * as api from "hybrid";\n${publicApi.join("\n")}`,
-    "releasedExports.ts": importsOf(releasedExports).join(""),
-    "movedExports.ts": importsOf(movedExports).join(""),
   };
   expect(await typeErrors(files)).toBe("");
 });

@@ -1,5 +1,3 @@
-import { readFileSync } from "node:fs";
-import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { changesOnlyFirewall } from "../../cli/deploy/guard/restarts";
 import { versionChanges } from "../../cli/deploy/preview/versionChanges";
@@ -7,12 +5,10 @@ import { objectAt, objectsAt, textAt } from "../../config/base/json";
 import { withoutEmptyValues } from "../../config/base/kubernetes/emptyValues";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { versionKeys } from "../../config/deployed/state/versions";
-import { root } from "../support/engine";
 import {
   type RecordedPreview,
   type Step,
   previewRecorded,
-  previewRecordedWith,
   recordedOutputs,
   recordedReleases,
   recordedText,
@@ -101,40 +97,15 @@ function expectSameVersions(steps: readonly Step[]): void {
 const since060: readonly string[] = ["fe4f3618", "50898b88"];
 const since050: readonly string[] = ["b0135dea", ...since060];
 
-const currentIndex = readFileSync(path.join(root, "index.ts"), "utf8");
-
 /** As after an owner has merged `Pulumi.prod.yaml`, which names no Talos any more. */
 const withoutTalosVersion = (stackFile: string): string =>
   stackFile.replace(/^ +talosVersion: .*\n/m, "");
 
-const cases = [
-  ...recordedReleases.map((release) => ({
-    release,
-    program: "the current program and no talosVersion",
-    run: () => previewRecorded(release, withoutTalosVersion),
-  })),
-  // An owner may have kept the `index.ts` of the release.
-  ...recordedReleases
-    .filter((release) => recordedText(release, "index.ts.txt") !== currentIndex)
-    .map((release) => ({
-      release,
-      program: "the index.ts of that release",
-      run: () =>
-        previewRecordedWith(release, { "index.ts": recordedText(release, "index.ts.txt") }),
-    })),
-  {
-    release: "f4e3235",
-    program: "the index.ts of 6d5375c9",
-    run: (release: string) =>
-      previewRecordedWith(release, { "index.ts": recordedText("6d5375c9", "index.ts.txt") }),
-  },
-];
-
-describe.each(cases)("a cluster that $release deployed, with $program", ({ release, run }) => {
+describe.each(recordedReleases)("a cluster that %s deployed, with no talosVersion", (release) => {
   let preview: RecordedPreview;
 
   beforeAll(async () => {
-    preview = await run(release);
+    preview = await previewRecorded(release, withoutTalosVersion);
   });
 
   it("has a stack file that the program accepts", () => {

@@ -45,7 +45,7 @@ beforeAll(async () => {
     "start.js",
     "tools/loader/typescript.js",
     "tools/loader/compileCache.js",
-    "tools/loader/released.js",
+    "tools/loader/entries.js",
     "tools/loader/quickStart.js",
     "tools/loader/testedSdk.js",
     "package.json",

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { root } from "../../config/base/root";
-import { appSecretKeys } from "hybrid/config/planning/apps";
+import { storedSecretKeys } from "../../config/model/apps/storedSecrets";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
 import { exampleSections, recordStack, type Sections } from "../support/featureExamples";
@@ -19,7 +19,7 @@ async function pathsInResources(sections: Sections): Promise<readonly string[]> 
   const { settings, problems } = validate(sections, features);
   expect(problems).toEqual([]);
   const keys = [
-    ...appSecretKeys(settings?.apps ?? []),
+    ...storedSecretKeys({ apps: settings?.apps ?? [] }),
     ...entries.map(([use]) => `login-app-${use}`),
     "login-vault",
   ];

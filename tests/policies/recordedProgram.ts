@@ -44,7 +44,15 @@ export async function recordedProgram(): Promise<readonly Subject[]> {
   try {
     cpSync(path.join(__dirname, "recorder"), pack, { recursive: true });
     symlinkSync(path.join(root, "node_modules"), path.join(pack, "node_modules"));
-    const args = [...program("cli/preview/main.ts"), "prod", "--policy-pack", pack];
+    const args = [
+      ...program("cli/main.ts"),
+      "preview",
+      "--stack=prod",
+      "--skip-types",
+      "--",
+      "--policy-pack",
+      pack,
+    ];
     const { code, stdout, stderr } = await finished(process.execPath, args, {
       cwd: root,
       env: process.env,

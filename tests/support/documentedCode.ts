@@ -33,7 +33,7 @@ export function documentedCustomFolder(): Readonly<Record<string, string>> {
     })),
   );
   const index = [
-    'import type { CustomContext } from "../components/custom";',
+    'import type { CustomContext } from "hybrid";',
     ...modules.map(({ name }) => `import ${name} from "./${name}";`),
     "export default (context: CustomContext) => ({",
     ...modules.map(({ name }) => `  ${name}: ${name}(context) ?? {},`),

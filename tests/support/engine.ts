@@ -57,7 +57,6 @@ export const programLinks: readonly string[] = [
   "components",
   "features",
   "config",
-  "released",
   "tools",
   "node_modules",
   "package.json",

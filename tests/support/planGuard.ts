@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { type Finished, finished } from "./engine";
 
-export const guardScript = program("cli/planGuard/main.ts");
+export const guardScript: readonly string[] = [...program("cli/main.ts"), "plan-guard"];
 
 /** Runs the plan guard command on temporary files. `others` maps each option to the content of its file. */
 export async function guard(

@@ -108,7 +108,6 @@ describe("in this tree", () => {
     ["tests/cli/screens.test.ts", "docs"],
     ["tests/policies/readme.test.ts", "docs"],
     ["tests/config/model/apps/readyMade{,StoredSettings}.test.ts", "docs"],
-    ["tests/engine/releasedTypes.test.ts", "drills"],
     ["drills/tests/runbooks/pages.test.ts", "docs"],
     ["tests/cli/commandLine/offline.test.ts", "lab"],
     ["features/gitops/tests/manual.test.ts", "drills"],

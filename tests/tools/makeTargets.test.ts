@@ -7,13 +7,11 @@ const makefile = readFileSync(path.join(root, "Makefile"), "utf8");
 const targets = [...makefile.matchAll(/^([a-z-]+):.*## /gm)].map(([, target = ""]) => target);
 
 it("finds the targets of make help", () => {
-  expect(targets).toEqual(
-    expect.arrayContaining(["credentials", "lab", "preview", "state-backup"]),
-  );
+  expect(targets).toEqual(expect.arrayContaining(["build", "drill", "test"]));
 });
 
 it.each(targets)("make %s has a rule for each prerequisite", (target) => {
-  const { status, stderr } = spawnSync("make", ["-n", target, "PLAN=plan.json", "APP=blog"], {
+  const { status, stderr } = spawnSync("make", ["-n", target], {
     cwd: root,
     encoding: "utf8",
     // Bash reads its startup files if its input is a socket.

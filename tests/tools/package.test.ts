@@ -3,21 +3,29 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync } fr
 import { readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { ModuleResolutionKind, resolveModuleName, sys } from "typescript";
+import {
+  type CompilerOptions,
+  convertCompilerOptionsFromJson,
+  ModuleResolutionKind,
+  resolveModuleName,
+  sys,
+} from "typescript";
 import { writeProjectFiles } from "../../cli/deploy/interview/project";
 import { projectFiles } from "../../cli/stack/project/templates";
 import { readOverrides } from "../../cli/deploy/guard/overrides";
 import { packageDirectory, projectDirectory, root } from "../../config/base/root";
 import { supportedNode } from "../../config/base/versions";
 import manifest from "../../package.json";
+import tsconfig from "../../tsconfig.json";
 
 /* The drill `package` installs and runs the package. */
 
-/** The files that the wildcards of 0.3.0 exported, without their extension. */
-const releasedFiles: readonly string[] =
-  readFileSync(path.join(root, "tests/compatibility/f328bef9/exports.txt"), "utf8").match(
-    /^.+(?=\.ts:)/gm,
-  ) ?? [];
+/** The entry points that are compiled, as `["/talos", "sdks/talos/index"]`. */
+const compiledEntries = Object.entries(manifest.exports).flatMap(([entry, target]) => {
+  const [, source] =
+    /^\.\/lib\/(.+)\.js$/.exec(typeof target === "string" ? target : target.require) ?? [];
+  return source === undefined ? [] : [[entry.slice(1), source] as const];
+});
 
 let directory: string;
 
@@ -45,14 +53,14 @@ describe("the modules of the package", () => {
     return { files: stdout.trim().split(" "), error: stderr };
   }
 
-  it("include the released files, private ones that they load, the command line, the pack, the plugins and the lab", () => {
+  it("include the entry points, private ones that they load, the command line, the pack, the plugins and the lab", () => {
     const { files, error } = compile(root);
     expect(error).toBe("");
     const names = [
-      ...releasedFiles.map((file) => `released/${file}`),
+      ...compiledEntries.map(([, source]) => source),
       "config/model/network/destinations",
       "cli/main",
-      "released/cli/preview/main",
+      "lab/labCommand",
       "policies/index",
       "simulation/plugins/main",
       "lab/supervisor/main",
@@ -73,7 +81,7 @@ describe("the modules of the package", () => {
       cpSync(path.join(root, name), path.join(directory, name), { recursive: true });
     }
     symlinkSync(path.join(root, "node_modules"), path.join(directory, "node_modules"));
-    for (const name of ["released", "features", "sdks/talos"]) {
+    for (const name of ["features", "sdks/talos"]) {
       write(`${name}/index.ts`, "");
     }
     write("drills/grounds/cluster/stage.ts", "");
@@ -88,38 +96,39 @@ describe("package.json", () => {
     expect(manifest.exports["."].default).toBe("./start.js");
   });
 
-  it("exports the recorded entry points and released/, and nothing else", () => {
+  it("exports the recorded entry points, and nothing else", () => {
     const report = readFileSync(path.join(root, "tests/compatibility/api.txt"), "utf8");
-    const entries = report.match(/(?<=^entry ).+/gm) ?? [];
-    expect(manifest.exports).toEqual(
-      Object.fromEntries([
-        ...entries.map((entry) => [entry, expect.anything() as unknown] as const),
-        ...["catalog", "components", "config"].map(
-          (name) => [`./${name}/*`, `./lib/released/${name}/*.js`] as const,
-        ),
-        [
-          "./config/features/plan",
-          expect.objectContaining({ default: "./lib/released/config/features/plan.js" }),
-        ],
-      ]),
-    );
+    expect(Object.keys(manifest.exports)).toEqual(report.match(/(?<=^entry ).+/gm));
   });
 
-  // `declare module` loads no file. With the alias, an owner's addition to `Requests` would also need an import of it.
-  it.each(["Bundler", "Node10"] as const)("gives %s the source of `Requests`", (kind) => {
-    const source = "node_modules/hybrid/lib/config/model/features/plan.d.ts";
-    write("node_modules/hybrid/package.json", JSON.stringify(manifest));
-    write("node_modules/hybrid/lib/released/config/features/plan.d.ts", "");
-    write(source, readFileSync(path.join(root, "config/model/features/plan.ts"), "utf8"));
-    const { resolvedModule } = resolveModuleName(
-      "hybrid/config/features/plan",
-      path.join(directory, "index.ts"),
-      { moduleResolution: ModuleResolutionKind[kind] },
-      sys,
-    );
-    expect(String(readFileSync(resolvedModule?.resolvedFileName ?? ""))).toContain(
-      "export interface Requests",
-    );
+  describe.each(compiledEntries)("hybrid%s", (entry, source) => {
+    const name = `hybrid${entry}`;
+    const typesOf = (from: string, options: CompilerOptions): string | undefined =>
+      resolveModuleName(name, from, options, sys).resolvedModule?.resolvedFileName;
+
+    // The projects of `pulumi new` can have Node10, which reads `typesVersions` and not `exports`.
+    it.each(["Bundler", "Node10"] as const)("has types in the package for %s", (kind) => {
+      const types = `node_modules/hybrid/lib/${source}.d.ts`;
+      write("node_modules/hybrid/package.json", JSON.stringify(manifest));
+      write(types, "");
+      const options = { moduleResolution: ModuleResolutionKind[kind] };
+      expect(typesOf(path.join(directory, "index.ts"), options)).toBe(path.join(directory, types));
+    });
+
+    it("is the source in a clone, for the compiler, the loader and Jest", () => {
+      const { options } = convertCompilerOptionsFromJson(tsconfig.compilerOptions, root);
+      const script = `require("./tools/loader/typescript.js"); require.resolve("${name}")`;
+      const { stdout } = spawnSync(process.execPath, ["-p", script], {
+        cwd: root,
+        encoding: "utf8",
+      });
+      const file = path.join(root, `${source}.ts`);
+      expect([
+        typesOf(path.join(root, "custom/index.ts"), { ...options, baseUrl: root }),
+        stdout.trim(),
+        path.normalize(require.resolve(name)),
+      ]).toEqual([file, file, file]);
+    });
   });
 
   it("exports every module that the manual names", () => {
@@ -131,7 +140,7 @@ describe("package.json", () => {
           text.match(/(?<=["`]hybrid)\/(catalog|components|config|features)\/[\w/]+/g) ?? [],
       );
     expect(named).toContain("/components/publicRoute");
-    expect(named.filter((name) => !releasedFiles.includes(name.slice(1)))).toEqual([]);
+    expect(named.filter((name) => !(`.${name}` in manifest.exports))).toEqual([]);
   });
 
   it("denies the install script of every dependency but Node", () => {
@@ -209,7 +218,6 @@ it("a package that npm has not built names the fix, without a stack trace", () =
     "tools/loader/typescript.js",
     "tools/loader/compileCache.js",
     "tools/loader/quickStart.js",
-    "tools/loader/released.js",
     "tools/loader/testedSdk.js",
   ]) {
     cpSync(path.join(root, name), path.join(directory, name));

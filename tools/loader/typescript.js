@@ -9,7 +9,6 @@ const { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } = requi
 const Module = require("node:module");
 const path = require("node:path");
 const { cache } = require("./compileCache.js");
-const { resolveOrReleased } = require("./released.js");
 
 const root = path.join(__dirname, "..", "..");
 const isPackage = !existsSync(path.join(root, "index.ts"));
@@ -119,7 +118,7 @@ function compiled(file) {
   return code;
 }
 
-/** The file to load for a source file of hybrid. The package has its compiled form in lib/, or an alias in lib/released/. */
+/** The file to load for a source file of hybrid. The package has its compiled form in lib/. */
 function moduleOf(file) {
   const name = path.relative(root, file);
   if (!isPackage || name.startsWith("..") || !name.endsWith(".ts")) return file;
@@ -129,25 +128,16 @@ function moduleOf(file) {
         "Fix: for a Git URL, run 'npm ci --allow-git=root --ignore-scripts=false'. Otherwise install a tarball of 'npm pack --ignore-scripts=false'",
     );
   }
-  const compiledName = name.replace(/\.ts$/, ".js");
-  const own = path.join(root, "lib", compiledName);
-  const alias = path.join(root, "lib", "released", compiledName);
-  return !existsSync(own) && existsSync(alias) ? alias : own;
+  return path.join(root, "lib", name.replace(/\.ts$/, ".js"));
 }
 
 /** In a clone, the name `hybrid` means its sources, as in tsconfig.json. The owner's code then also runs with the package. */
 function resolveOwnName() {
-  const entries = {
-    hybrid: "api.ts",
-    "hybrid/policies": "policies/start.js",
-    "hybrid/talos": "sdks/talos/index.ts",
-  };
+  const { entries } = require("./entries.js");
   const resolve = Module._resolveFilename;
   Module._resolveFilename = function (name, parent, ...rest) {
-    const own = /^hybrid($|\/)/.test(name)
-      ? path.join(root, entries[name] ?? name.slice("hybrid/".length))
-      : name;
-    return resolveOrReleased(own, parent?.path, (one) => resolve.call(this, one, parent, ...rest));
+    const own = Object.hasOwn(entries, name) ? path.join(root, entries[name]) : name;
+    return resolve.call(this, own, parent, ...rest);
   };
 }
 

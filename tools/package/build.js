@@ -21,7 +21,6 @@ function declarations({ publicModules, relativeName, root, talosSdk }) {
       ...compilerOptions,
       types: ["node"],
       paths: { "@pulumiverse/talos": [path.join(root, sdk)] },
-      rootDirs: undefined,
       noEmit: false,
       noCheck: true,
       declaration: true,

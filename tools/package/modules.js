@@ -3,6 +3,7 @@
 const { existsSync, readFileSync, readdirSync, statSync } = require("node:fs");
 const path = require("node:path");
 const ts = require("typescript");
+const { entries } = require("../loader/entries.js");
 const { transpile } = require("../loader/typescript.js");
 
 const root = path.join(__dirname, "..", "..");
@@ -15,25 +16,16 @@ const filesIn = (folder) =>
 
 const talosSdk = "sdks/talos";
 
-/** The other aliases are scripts, or for features, which only a clone can have. */
-const isExported = (alias) => /^released\/(catalog|components|config)\//.test(alias);
-
 /** The modules that an owner can import. They and their imports get type declarations. */
 const publicModules = () =>
-  Object.values(manifest.exports)
-    .map((target) => target.require ?? target.default ?? target)
-    .filter((file) => /^\.\/lib\/(?!released\/)/.test(file))
-    .map((file) => file.replace(/^\.\/lib\/(.+)\.js$/, "$1.ts"))
-    .concat(filesIn("released").filter(isExported));
-
-/** The scripts of earlier releases, which run a command. */
-const isScript = (alias) => /^released\/cli\/\w+\/(main|restore)\.ts$/.test(alias);
+  Object.values(entries)
+    .filter((source) => source.endsWith(".ts"))
+    .map((source) => path.normalize(source));
 
 /** No import names these. */
 const entryPoints = () => [
   "cli/main.ts",
   "policies/index.ts",
-  ...filesIn("released").filter(isScript),
   ...filesIn("features").filter((file) =>
     /^features\/[^/]+\/(component|rules|doctor|command|purge|backup|loss|up|lab)\.ts$/.test(file),
   ),

@@ -2,14 +2,7 @@
 # expand the value, and the shell would run it.
 
 # SWITCHES_<target> lists the switches that a target reads.
-SWITCHES_preview := LIVE TYPES
-SWITCHES_lab := VERBOSE
 SWITCHES_test-affected := LAB LIST
-SWITCHES_upgrade := YES GPU ABANDON
-SWITCHES_replace-node := YES GPU LOST DELETE_DATA
-SWITCHES_state-restore := REPLACE FORGET_PENDING
-SWITCHES_app-backup := REPAIR YES
-SWITCHES_app-restore := REPLACE
 SWITCHES := $(sort $(foreach name,$(filter SWITCHES_%,$(.VARIABLES)),$(value $(name))))
 
 # make expands a variable of the command line when it exports it, unless the variable is a simple one.
@@ -28,14 +21,12 @@ quote = '$(subst $(newline),'$$'\n'',$(subst ','\'',$(1)))'
 argument = $(call quote,$(or $(value $(1)),$(2)))
 # $(call optional,<variable>): the same, but no argument if the value is empty.
 optional = $(if $(value $(1)),$(call argument,$(1)))
-# $(call required,<variable>,<fix>): the same, but an empty value stops make.
-required = $(or $(call optional,$(1)),$(error $(1): missing. Fix: $(2)))
 # $(call is_one_of,<words>,<text>): not empty if the whole text is one of the words.
 is_one_of = $(if $(word 2,$(2)),,$(filter $(1),$(2)))
 
 # Only the letters of yes, no, true and false.
 lower_case = $(subst A,a,$(subst E,e,$(subst F,f,$(subst L,l,$(subst N,n,$(subst O,o,$(subst R,r,$(subst S,s,$(subst T,t,$(subst U,u,$(subst Y,y,$(1))))))))))))
-# An exported variable must not confirm, replace or delete anything.
+# An exported variable must not skip tests.
 switch_text = $(if $(filter $(1),$(ON_COMMAND_LINE)),$(strip $(call lower_case,$(value $(1)))))
 # $(call is_on,<switch>), $(call is_off,<switch>): 1 or empty. A switch without a value is neither.
 is_on = $(if $(call is_one_of,1 yes true,$(call switch_text,$(1))),1)
@@ -49,7 +40,3 @@ $(foreach name,$(SWITCHES),$(if $(call switch_text,$(name)),$(if $(call is_on,$(
 $(foreach goal,$(MAKECMDGOALS),$(foreach name,$(SWITCHES_$(goal)),\
 	$(if $(and $(filter environment,$(origin $(name))),$(value $(name))),\
 	$(warning $(name): ignored, because it is set in the environment. Fix: make $(goal) $(name)=$(call argument,$(name)), or unset $(name)))))
-
-# The words of OPTIONS, each as one argument.
-options = $(if $(strip $(value OPTIONS)),$(or $(shell tools/scripts/splitWords.sh $(call argument,OPTIONS)),\
-	$(error OPTIONS: a quote is not closed, got $(value OPTIONS). Fix: close it, or write \' for an apostrophe)))

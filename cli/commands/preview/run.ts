@@ -13,7 +13,7 @@ type Options = Readonly<
 >;
 
 /** Previews a stack, and prints the duration. @returns the exit code of `pulumi preview` */
-export async function timedPreview(invocation: Invocation<Options>): Promise<number> {
+async function timedPreview(invocation: Invocation<Options>): Promise<number> {
   const { stack, args, options, terminal } = invocation;
   const flags = (["diff", "json"] as const).flatMap((name) => (options[name] ? `--${name}` : []));
   checkPolicyConfigFiles(args);

@@ -1,10 +1,10 @@
-/** The options of `hybrid replace-node`, each with the variable of its alias. */
+/** The options of `hybrid replace-node`. */
 export const switches = [
-  { name: "yes", flag: "--yes", variable: "YES" },
-  { name: "lost", flag: "--lost", variable: "LOST" },
-  { name: "deleteData", flag: "--delete-data", variable: "DELETE_DATA" },
-  { name: "gpu", flag: "--gpu", variable: "GPU" },
-  { name: "verbose", flag: "--verbose", variable: "VERBOSE" },
+  { name: "yes", flag: "--yes" },
+  { name: "lost", flag: "--lost" },
+  { name: "deleteData", flag: "--delete-data" },
+  { name: "gpu", flag: "--gpu" },
+  { name: "verbose", flag: "--verbose" },
 ] as const;
 
 type Switch = (typeof switches)[number];

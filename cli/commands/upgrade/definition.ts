@@ -19,11 +19,12 @@ export const upgradeCommand = defineCommand({
     passphrase: "required",
   }),
   onLab: ({ stack, options }) => [
-    "lab/upgrade/main.ts",
+    "lab/labCommand.ts",
+    "upgrade",
+    `--stack=${stack}`,
     ...(["yes", "gpu", "abandon", "verbose"] as const).flatMap((name) =>
       options[name] ? `--${name}` : [],
     ),
-    stack,
   ],
   deploysEdits: true,
   needsNewestState: true,

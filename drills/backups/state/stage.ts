@@ -13,7 +13,7 @@ import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { stringify } from "yaml";
 import { pulumiArguments } from "../../../config/base/pulumi/process";
-import { root } from "../../../config/base/root";
+import { program, root } from "../../../config/base/root";
 import { offlineEnvironment } from "../../../simulation/engine/offlineEnvironment";
 import { installPlugins } from "../../../simulation/plugins/install";
 import type { DaemonStage } from "../../grounds/daemons/run";
@@ -29,8 +29,6 @@ export const places = {
   /** The remote with backups. */
   remote: `${directory}/remote`,
   identity: `${directory}/identity.txt`,
-  /** The backup program as one file, as the runbook runs it. */
-  program: `${directory}/backup.js`,
 } as const;
 
 export const s3 = "127.0.0.1:9440";
@@ -90,9 +88,11 @@ export function loseEverything(): void {
   mkdirSync(places.backend);
 }
 
+/** `hybrid state`, with the PATH of the stage. */
+const stateCommand: readonly string[] = ["node", ...program("cli/main.ts"), "state"];
+
 export const backupCommand = (remote: string = places.remote): readonly string[] => [
-  "node",
-  places.program,
+  ...stateCommand,
   "backup",
   "--stack",
   "prod",
@@ -102,8 +102,7 @@ export const backupCommand = (remote: string = places.remote): readonly string[]
 export const backUp = (remote?: string): Promise<Finished> => attempt("env", backupCommand(remote));
 
 export const restoreCommand = (...options: readonly string[]): readonly string[] => [
-  "node",
-  places.program,
+  ...stateCommand,
   "restore",
   "--stack",
   "prod",
@@ -176,7 +175,6 @@ export async function openStage(): Promise<DaemonStage> {
       recipients: [await recipientOf(places.identity)],
       keep: { count: 2, days: 0 },
     }),
-    [places.program]: requires("tools/loader/typescript.js", "cli/backup/main.ts"),
   })) {
     writeFileSync(file, text);
   }

@@ -1,4 +1,6 @@
 import { readFileSync } from "node:fs";
+import path from "node:path";
+import { root } from "../../../config/base/root";
 import type { DaemonStage } from "../../grounds/daemons/run";
 import type { Drill } from "../../harness/drill";
 import { runCommands } from "../../harness/runbooks/runCommands";
@@ -28,7 +30,7 @@ export const totalLoss: Drill<DaemonStage> = {
     const second = await state.decryptedState();
     await state.backUp();
     const variables = {
-      PROGRAM: places.program,
+      START: path.join(root, "start.js"),
       REMOTE: places.remote,
       IDENTITY: places.identity,
       TIME,

@@ -69,7 +69,7 @@ export const consistency: Drill<VolumeStage> = {
     );
     context.check("live files in the backup", saved, ["notes.db"]);
 
-    await restore(0, ["latest", "1"]);
+    await restore(0, ["--replace"]);
     context.check("files after the restore", readdirSync(directory).toSorted(), [
       "notes.db",
       "shop.db",
@@ -86,7 +86,7 @@ export const consistency: Drill<VolumeStage> = {
     await write(`${volume}/index`, "all", "newer");
     rmSync(file);
     await write(directory, "shop.db-wal", "of a lost database");
-    await restore(0, ["latest", "0"]);
+    await restore(0);
     context.check("a lost database returns without the log", readdirSync(directory).toSorted(), [
       "notes.db",
       "shop.db",
@@ -94,7 +94,7 @@ export const consistency: Drill<VolumeStage> = {
     context.check("newer files stay", readFileSync(`${volume}/index/all`, "utf8"), "newer");
 
     const undo = await restic("shop", "snapshots", "--host=before-restore");
-    await restore(0, [/^\w{8}(?= +\d{4}-)/m.exec(undo)?.[0] ?? "none", "0"]);
+    await restore(0, ["--at", /^\w{8}(?= +\d{4}-)/m.exec(undo)?.[0] ?? "none"]);
     context.check("an older log does not join a database that stays", await read(), restored);
 
     await write(volume, "broken", "");

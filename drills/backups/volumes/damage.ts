@@ -29,7 +29,7 @@ async function refusedDownloads(context: Context): Promise<void> {
       context.check("the doctor after refused downloads", await stage.maintain("report"), [
         `report: the bucket ${bucket} failed a request during the verification`,
       ]);
-      const output = await commands(context, "report").backUp(1, "1");
+      const output = await commands(context, "report").backUp(1, "--repair", "--yes");
       context.check(
         "the repair names it",
         output.includes(`The bucket ${bucket} has failed`),
@@ -67,11 +67,11 @@ export const damage: Drill<VolumeStage> = {
     if (options.soak) context.check("after the next night", await stage.maintain(), damaged);
     context.check("its old snapshots stay", await agesIn("report"), ["age-32", "age-31"]);
     context.check("those of the other", await agesIn("removed"), ["age-135", "age-100", "age-1"]);
-    const refusal = await restore(1, ["latest", "1"]);
+    const refusal = await restore(1, ["--replace"]);
     context.check("the restore reports it", refusal.includes("verifying the backup failed"), true);
     await runsWith("it changes nothing", files);
 
-    await backUp(0, "1");
+    await backUp(0, "--repair", "--yes");
     context.check("the doctor after the repair", await stage.findings(), []);
     context.check("after the next maintenance", await stage.maintain(), []);
     context.check("the snapshot that covers the start of the 30 days", await agesIn("report"), [

@@ -70,7 +70,7 @@ const restores: Drill<VolumeStage> = {
     const newer = await filesOf("wiki");
     for (const lost of [`${pages("wiki")}/photo`, pages("wiki", "config")])
       rmSync(lost, { recursive: true });
-    await restore(0, ["latest", "0"]);
+    await restore(0);
     await runsWith("without a terminal, only lost files come back", newer);
     const question = await restore(1, [], answer("\n"));
     const named = question.match(/(changed|new) +\/my pages\/\w+/g)?.toSorted();
@@ -94,11 +94,11 @@ const interruptions: Drill<VolumeStage> = {
     const { restore, runsWith } = await backedUpWiki(context);
     for (const claim of ["data", "config"]) await write(pages("wiki", claim), "text", "new");
     const newer = await filesOf("wiki");
-    await restore(1, ["2001-01-01"]);
+    await restore(1, ["--at", "2001-01-01"]);
     await restore(130, [], answer(ctrlC));
     await restore(0, [], answer("keep\n"));
     await runsWith("a wrong day, Ctrl-C and 'keep' change nothing", newer);
-    const oneVolume = ["latest", "1", "/data"];
+    const oneVolume = ["--replace", "--volume", "/data"];
     await restore(130, oneVolume, { after: "restoring the volumes", keys: ctrlC });
     const others = (await context.stage.active("wiki")).filter(
       (one) => !one.startsWith("restore-"),

@@ -29,18 +29,18 @@ export async function filesOf(app: string): Promise<readonly string[]> {
 
 /** The owner's commands for an application. Each checks its exit code, and returns its output. */
 export function commands(context: Context, app: string) {
-  const expect = async (expected: number, ...command: Parameters<VolumeStage["script"]>) => {
-    const { code, output } = await context.stage.script(...command);
-    const what = `exit code of ${command[0]} ${command[1].join(" ").trim()}`;
+  const expect = async (expected: number, ...command: Parameters<VolumeStage["hybrid"]>) => {
+    const { code, output } = await context.stage.hybrid(...command);
+    const what = `exit code of hybrid ${command[0].join(" ")}`;
     context.check(what, code === expected ? code : `${code}\n${output}`, expected);
     return output;
   };
   return {
-    backUp: (code = 0, repairs = "") =>
-      expect(code, "cli/appBackups/main.ts", ["backup", app, repairs, repairs]),
-    list: () => expect(0, "cli/appBackups/main.ts", ["list", app]),
-    restore: (code: number, args: readonly string[] = [], typing?: Typing) =>
-      expect(code, "cli/appBackups/restore.ts", [app, ...args], typing),
+    backUp: (code = 0, ...options: readonly string[]) =>
+      expect(code, ["app", "backup", app, ...options]),
+    list: () => expect(0, ["app", "backups", app]),
+    restore: (code: number, options: readonly string[] = [], typing?: Typing) =>
+      expect(code, ["app", "restore", app, ...options], typing),
     /** Checks the files, and that the application and its backups run. */
     runsWith: async (what: string, files: readonly string[]): Promise<void> => {
       context.check(what, await filesOf(app), files);

@@ -16,7 +16,7 @@ import {
 } from "../../../config/model/backups/server";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
-import { program, root } from "../../../config/base/root";
+import { root } from "../../../config/base/root";
 import { settings } from "../../../tests/support/settings";
 import { startAlone } from "../../grounds/controlPlane/alone";
 import { waitFor } from "../../grounds/daemons/command";
@@ -124,11 +124,6 @@ export class VolumeStage implements DaemonStage {
   /** Runs `hybrid`; with `typing`, in a terminal. */
   public hybrid(args: readonly string[], typing?: Typing): Promise<Finished> {
     return this.#run([hybridOf(), ...args], typing);
-  }
-
-  /** The same for the script of a make target. */
-  public script(file: string, args: readonly string[], typing?: Typing): Promise<Finished> {
-    return this.#run([process.execPath, ...program(file), ...args], typing);
   }
 
   async #run(words: readonly string[], typing?: Typing): Promise<Finished> {

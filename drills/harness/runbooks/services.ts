@@ -30,10 +30,9 @@ export const talosRestore = {
 };
 
 export const stateRestore = {
-  /** As `hybrid state backups` and `hybrid state restore`. */
-  list: 'node "$PROGRAM" list --remote "$REMOTE"',
+  list: 'node "$START" cli/main.ts state backups --remote "$REMOTE"',
   restore:
-    'node "$PROGRAM" restore --stack prod --identity "$IDENTITY" --at "$TIME" --remote "$REMOTE"',
+    'node "$START" cli/main.ts state restore --stack prod --identity "$IDENTITY" --at "$TIME" --remote "$REMOTE"',
   check: "pulumi preview --stack prod --non-interactive --expect-no-changes",
   stackFileByHand: stepOf("state#stack-file-by-hand"),
   stateByHand: stepOf("state#state-by-hand"),

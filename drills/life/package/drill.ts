@@ -43,8 +43,8 @@ export default function ({ inCluster }: CustomContext): void {
 const dynamicProvider = `
 import * as fs from "node:fs";
 import * as pulumi from "@pulumi/pulumi";
-import type { CustomContext } from "hybrid/components/custom";
-import { namespace } from "hybrid/config/stackText";
+import type { CustomContext } from "hybrid";
+import { hasSite } from "hybrid/config/planning/topology";
 import { machine } from "hybrid/talos";
 import { stringify } from "yaml";
 
@@ -57,7 +57,7 @@ class Note extends pulumi.dynamic.Resource {}
 
 export default ({ settings }: CustomContext) => ({
   note: new Note(provider, "note", {}).id,
-  names: [settings.cluster.name, namespace, machine.Secrets.name],
+  names: [settings.cluster.name, hasSite.name, machine.Secrets.name],
 });
 `;
 

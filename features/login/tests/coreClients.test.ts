@@ -3,7 +3,7 @@ import { parse } from "yaml";
 import { loginKubeconfig } from "../../../cli/stack/cluster/loginKubeconfig";
 import { nodeConfiguration } from "../../../cli/deploy/render/nodeConfiguration";
 import { type Json, objectAt, objectsAt, textAt } from "../../../config/base/json";
-import { appSecretKeys } from "hybrid/config/planning/apps";
+import { storedSecretKeys } from "../../../config/model/apps/storedSecrets";
 import { packViolations } from "../../../tests/features/packViolations";
 import { recordStack, type Sections } from "../../../tests/support/featureExamples";
 import { machineSecrets } from "../../../tests/support/machineSecrets";
@@ -139,7 +139,7 @@ describe("Vault and the model proxy", () => {
     let requests: readonly Request[];
     beforeAll(async () => {
       const settings = planned.settingsWith(features, more);
-      const keys = appSecretKeys(settings.apps, settings.features);
+      const keys = storedSecretKeys(settings);
       const stored = Object.fromEntries(keys.map((key) => [`apps:${key}`, `stored ${key}`]));
       ({ requests } = await recordStack(sections, features, undefined, stored));
     });

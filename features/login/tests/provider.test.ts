@@ -1,6 +1,6 @@
 import { declareApp } from "../../../components/apps/fromTypeScript";
 import { objectsAt, textAt } from "../../../config/base/json";
-import { appSecretKeys } from "hybrid/config/planning/apps";
+import { storedSecretKeys } from "../../../config/model/apps/storedSecrets";
 import { packViolations } from "../../../tests/features/packViolations";
 import { recordStack } from "../../../tests/support/featureExamples";
 import type { Request } from "../../../tests/support/recordProgram";
@@ -105,7 +105,7 @@ describe("a stack with another provider", () => {
   ];
   const more = { login: keycloak, board: {}, apps };
   const settings = settingsWith(more);
-  const keys = appSecretKeys(settings.apps, settings.features);
+  const keys = storedSecretKeys(settings);
   let requests: readonly Request[];
   beforeAll(async () => {
     const stored = Object.fromEntries(keys.map((key) => [`apps:${key}`, `stored ${key}\n`]));

@@ -118,9 +118,12 @@ it("gives each option a value of its type", () => {
 
 it.each([
   ["hybrid recover", "lab/recover/main.ts"],
-  ["hybrid upgrade --gpu", "lab/upgrade/main.ts --gpu lab"],
-  ["hybrid replace-node a", "lab/replaceNode/main.ts STACK=lab NODE=a"],
-  ["hybrid replace-node a --delete-data", "lab/replaceNode/main.ts STACK=lab NODE=a DELETE_DATA=1"],
+  ["hybrid upgrade --gpu", "lab/labCommand.ts upgrade --stack=lab --gpu"],
+  ["hybrid replace-node a", "lab/labCommand.ts replace-node --stack=lab -- a"],
+  [
+    "hybrid replace-node a --delete-data",
+    "lab/labCommand.ts replace-node --stack=lab --delete-data -- a",
+  ],
 ])("'%s --stack lab' starts %s", (line, expected) => {
   const { definition, args, options } = accepted(line);
   const interruption = new AbortController().signal;

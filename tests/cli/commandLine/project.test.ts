@@ -98,11 +98,9 @@ it.each([
   expect(stderr).not.toMatch(/^ +at /m);
 });
 
-it("the alias of a make target reads the passphrase in keys/", () => {
+it("a command reads the passphrase in keys/", () => {
   pulumi("stack", "select", "--create", "mine");
-  const args = [...program("cli/credentials/main.ts"), "mine"];
-  const { stderr } = spawnSync(process.execPath, args, { cwd: project, env, encoding: "utf8" });
-  expect(stderr).toContain("Fix: hybrid up --stack mine");
+  expect(hybrid("credentials --stack mine").stderr).toContain("Fix: hybrid up --stack mine");
 });
 
 describe("hybrid secret", () => {

@@ -36,7 +36,7 @@ describe("hybrid doctor", () => {
   ): Promise<{ code: number; all: string; report: () => Report }> => {
     const { code, stdout, stderr } = await finished(
       process.execPath,
-      [...program("cli/doctor/main.ts"), ...args],
+      [...program("cli/main.ts"), "doctor", ...args],
       {
         cwd: directory,
         env: { ...environment, ...changes },
@@ -62,6 +62,7 @@ describe("hybrid doctor", () => {
       ...offlineEnvironment(root, { home, state: state() }, process.env),
       HCLOUD_ENDPOINT: `${stub.origin}/v1`,
     };
+    writeFileSync(path.join(directory, "package.json"), "{}");
     writeFileSync(path.join(directory, "Pulumi.yaml"), "name: hybrid\nruntime: nodejs\n");
     writeFileSync(
       path.join(directory, `Pulumi.${stack}.yaml`),
@@ -130,7 +131,7 @@ describe("hybrid doctor", () => {
         PULUMI_CONFIG_PASSPHRASE: "another",
       },
     );
-    expect(code).toBe(2);
+    expect(code).toBe(3);
     expect(all).toMatch(/unknown +hetzner/);
     expect(all).toMatch(/ok +prices/);
     expect(all).toContain("fix: export PULUMI_CONFIG_PASSPHRASE=");
@@ -139,7 +140,7 @@ describe("hybrid doctor", () => {
 
   it("rejects an unknown check and suggests the nearest name", async () => {
     const { code, all } = await doctor(["--stack", stack, "--only", "locks"]);
-    expect(code).toBe(3);
+    expect(code).toBe(2);
     expect(all).toContain("did you mean 'lock'?");
   });
 

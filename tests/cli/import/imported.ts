@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse } from "yaml";
-import { optionWords } from "../../../cli/commandLine/alias";
+import { optionWords } from "../../support/optionWords";
 import { root } from "../../../config/base/root";
 import { parseStackFile } from "../../../config/file/stackText";
 import { validate } from "../../../config/validate";

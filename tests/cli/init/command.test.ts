@@ -6,7 +6,7 @@ import { parse } from "yaml";
 import { trialSummaryOf } from "../../../cli/commands/init/summary";
 import { decrypt, encrypt, readIdentities } from "../../../cli/backups/state/encryption";
 import { loadBackupSettings } from "../../../cli/backups/state/settings";
-import { optionWords } from "../../../cli/commandLine/alias";
+import { optionWords } from "../../support/optionWords";
 import { Draft } from "../../../cli/commands/init/draft";
 import { Stacks } from "../../../cli/deploy/interview/backend";
 import { findProject, writeBackupSettings } from "../../../cli/deploy/interview/project";

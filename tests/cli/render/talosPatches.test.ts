@@ -1,10 +1,12 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { program, root } from "../../../config/base/root";
 import { finished } from "../../support/engine";
 
 const directory = mkdtempSync(path.join(tmpdir(), "hybrid-render-"));
+for (const name of ["Pulumi.yaml", "package.json"])
+  copyFileSync(path.join(root, name), path.join(directory, name));
 afterAll(() => {
   rmSync(directory, { recursive: true });
 });
@@ -16,7 +18,7 @@ it.each([
   const stackFile = readFileSync(path.join(root, "Pulumi.prod.yaml"), "utf8");
   const patches = `  hybrid:talosPatches: { all: [{ machine: ${machine} }] }\n`;
   writeFileSync(path.join(directory, "Pulumi.own.yaml"), `${stackFile}${patches}`);
-  const args = [...program("cli/render/main.ts"), "own"];
+  const args = [...program("cli/main.ts"), "render", "--stack", "own"];
   const { code, stderr } = await finished(process.execPath, args, {
     cwd: directory,
     env: process.env,

@@ -3,7 +3,6 @@ import {
   rejectedRebootHook,
   talosWaitHooks,
 } from "../../../components/machines/configurationErrors";
-import { closedApiHook, foreignMachineHook } from "hybrid/components/configurationErrors";
 import type { NodeSettings } from "../../../config/sections/settings";
 import { record } from "../../support/record";
 
@@ -17,9 +16,24 @@ describe("the error hooks of a machine configuration", () => {
 
   afterEach(() => jest.restoreAllMocks());
 
+  const waitHookAt =
+    (place: object): typeof rejectedRebootHook =>
+    (name, address) => {
+      const node = { name, ...place } as NodeSettings;
+      const clientConfiguration = pulumi.output({
+        caCertificate: "",
+        clientCertificate: "",
+        clientKey: "",
+      });
+      const [hook] =
+        talosWaitHooks(name, "bootstrap", { node, address, clientConfiguration }).onError ?? [];
+      if (hook === undefined) throw new Error("no hook");
+      return hook;
+    };
+
   const isRetriedAfter = async (
     error: string,
-    createHook = foreignMachineHook,
+    createHook = waitHookAt({ site: "home" }),
   ): Promise<boolean> => {
     let isRetried = true;
     await record((opts) => {
@@ -55,7 +69,7 @@ describe("the error hooks of a machine configuration", () => {
   });
 
   it("name the console for a machine whose API does not start", async () => {
-    await expect(isRetriedAfter("connect: connection refused", closedApiHook)).resolves.toBe(false);
+    await expect(isRetriedAfter("connect: connection refused")).resolves.toBe(false);
     expect(printed).toEqual([expect.stringMatching(/Fix: open its console.*reset the machine/)]);
   });
 
@@ -68,18 +82,7 @@ describe("the error hooks of a machine configuration", () => {
     ["x509: certificate has expired or is not yet valid", { site: "home" }, "clock"],
     ["time is not in sync yet", { site: "vps" }, "port 123"],
   ])("explain '%s' for %j", async (error, place, fix) => {
-    const isRetried = await isRetriedAfter(error, (name, address) => {
-      const node = { name, ...place } as NodeSettings;
-      const clientConfiguration = pulumi.output({
-        caCertificate: "",
-        clientCertificate: "",
-        clientKey: "",
-      });
-      const [hook] =
-        talosWaitHooks(name, "bootstrap", { node, address, clientConfiguration }).onError ?? [];
-      if (hook === undefined) throw new Error("no hook");
-      return hook;
-    });
+    const isRetried = await isRetriedAfter(error, waitHookAt(place));
     expect([isRetried, ...printed]).toEqual([
       false,
       expect.stringMatching(`^pve-0 \\(10.2.2.1\\): .* Fix: .*${fix}`),
@@ -87,7 +90,7 @@ describe("the error hooks of a machine configuration", () => {
   });
 
   it("print nothing for other errors", async () => {
-    await expect(isRetriedAfter("connection refused")).resolves.toBe(false);
+    await expect(isRetriedAfter("permission denied")).resolves.toBe(false);
     expect(printed).toEqual([]);
   });
 });

@@ -4,7 +4,7 @@ import {
   failureImpact,
   failureImpactSummary,
 } from "../../../config/model/cluster/failureImpact";
-import { quorumNodes } from "hybrid/config/planning/failureImpact";
+import { topologyOf } from "../../../config/model/nodes/topology";
 import { homeNode, prodNodes, vpsNode } from "../../support/settings";
 
 const nodes = Object.values(prodNodes);
@@ -173,7 +173,9 @@ describe("failureImpact", () => {
   });
 });
 
-describe("quorumNodes", () => {
+describe("the quorum of the topology", () => {
+  const quorumNodes = (all: typeof nodes) => topologyOf({ nodes: all }).quorum;
+
   it("returns two VPS and one home worker without a GPU", () => {
     expect(quorumNodes(nodes).map(({ name }) => name)).toEqual([...vps, "talos-pve-worker-0"]);
     expect(quorumNodes([...nodes, homeNode({ name: "another" })])).toHaveLength(3);

@@ -6,7 +6,7 @@ import { appsIn } from "../../../../config/model/apps/resolved";
 import { type JsonObject, objectsAt, textAt } from "../../../../config/base/json";
 import { dataWarnings } from "../../../../config/deployed/apps/changes";
 import { mainContainerOf } from "../../../../config/model/apps/containers";
-import { appSecretKeys } from "hybrid/config/planning/apps";
+import { storedSecretKeys } from "../../../../config/model/apps/storedSecrets";
 import { variablesOf } from "../../../../config/model/apps/variables";
 import { factsOf } from "../../../../config/model/apps/readyMadeSettings";
 import { validate } from "../../../../config/validate";
@@ -341,7 +341,7 @@ describe("the ready-made applications", () => {
     const apps = working.map((use, index) => inLan(use, 8200 + index));
     const sections = stackOf(apps, { sharedStorage, policy });
     const { settings } = validate(sections, features);
-    const keys = appSecretKeys(settings?.apps ?? []);
+    const keys = storedSecretKeys({ apps: settings?.apps ?? [] });
     const stored = Object.fromEntries(keys.map((key) => [`apps:${key}`, `stored as ${key}`]));
     const { requests } = await recordStack(sections, features, undefined, stored);
     expect(await packViolations(sections, requests)).toEqual([]);

@@ -4,7 +4,7 @@ import { registry } from "../../../../catalog/registry";
 import { readyMadePage, withReadyMadeTable } from "../../../../cli/schema/readyMadeTable";
 import { stackSchemaOf } from "../../../../config/sections/stackSchema";
 import { completeAppIn } from "../../../../config/model/apps/apps";
-import { appSecretKeys } from "hybrid/config/planning/apps";
+import { storedSecretKeys } from "../../../../config/model/apps/storedSecrets";
 import { loginModeOf } from "../../../../config/model/apps/readyMadeSettings";
 import { root } from "../../../../config/base/root";
 import { validate } from "../../../../config/validate";
@@ -93,7 +93,7 @@ describe.each([
     const ofApps = warnings.filter(({ path }) => /^apps(?!\[\d+]\.database$)/.test(path));
     expect([...problems, ...ofApps]).toEqual([]);
     const keys = [
-      ...appSecretKeys(settings?.apps ?? []),
+      ...storedSecretKeys({ apps: settings?.apps ?? [] }),
       ...entries.map(([use]) => `login-app-${use}`),
       "login-vault",
     ];

@@ -1,3 +1,0 @@
-// The manuals of earlier releases name this path.
-// oxlint-disable-next-line no-restricted-imports
-import "../../drills/life/map/picture";

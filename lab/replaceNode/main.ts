@@ -1,3 +1,0 @@
-import { labCommand } from "../labCommand";
-
-labCommand("replace-node", "released/cli/replaceNode/main.ts");

@@ -1,3 +1,0 @@
-import { labCommand } from "../labCommand";
-
-labCommand("upgrade", "released/cli/upgrade/main.ts");

@@ -1,5 +1,0 @@
-export {
-  type CommandContext,
-  type FeatureCommand,
-  runFeatureCommand,
-} from "../../../cli/commands/feature/defaultExport";

@@ -1,5 +1,0 @@
-export type {
-  Leftover,
-  LeftoverSearch,
-  PurgeContext,
-} from "../../../cli/backups/leftovers/leftover";

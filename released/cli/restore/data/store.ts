@@ -1,1 +1,0 @@
-export type { FeatureLoss, ProgramObject, Store } from "../../../../cli/backups/loss/store";

@@ -1,1 +1,0 @@
-export { featureNotes, type UpNotes } from "../../../cli/deploy/up/featureNotes";

@@ -1,2 +1,0 @@
-export * from "../../../components/workloads/appNames";
-export { fileKey, filesName, programSecret, volumeName } from "../../../config/model/apps/names";

@@ -1,5 +1,0 @@
-export {
-  type EnabledFeatures,
-  type FeaturesArgs,
-  createFeatures,
-} from "../../../components/features/createFeatures";

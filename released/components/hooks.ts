@@ -1,1 +1,0 @@
-export { errorHook, report, resourceHook } from "../../components/run/hooks";

@@ -1,1 +1,0 @@
-export * from "../../../components/inference/oauth2Proxy";

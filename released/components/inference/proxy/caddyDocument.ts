@@ -1,1 +1,0 @@
-export * from "../../../../components/inference/proxy/caddyDocument";

@@ -1,7 +1,0 @@
-export {
-  ApiError,
-  type Call,
-  Connection,
-  isNotFound,
-  UnreachableError,
-} from "../../../components/kubernetes/connection";

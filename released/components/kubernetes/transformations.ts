@@ -1,4 +1,0 @@
-export {
-  annotateObjects,
-  transformKubernetesResources,
-} from "../../../components/kubernetes/transformations";

@@ -1,1 +1,0 @@
-export { clusterMtu, type MtuChain, mtuChain } from "../../config/model/network/mtuChain";

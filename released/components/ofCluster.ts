@@ -1,1 +1,0 @@
-export { clusterCount, ofCluster } from "../../components/run/ofCluster";

@@ -1,2 +1,0 @@
-export * from "../../../components/gateway/gateway";
-export { clusterIssuerName } from "../../../config/base/kubernetes/clusterIssuer";

@@ -1,1 +1,0 @@
-export { onSite, siteLabelKey } from "../../config/base/kubernetes/siteLabel";

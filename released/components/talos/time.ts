@@ -1,1 +1,0 @@
-export { type TimeSyncConfig, timeDocuments } from "../../../components/talos/time";

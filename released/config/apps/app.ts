@@ -1,6 +1,0 @@
-export {
-  type App,
-  defaults,
-  type FeatureExtension,
-  type ResolvedApp,
-} from "../../../config/model/apps/app";

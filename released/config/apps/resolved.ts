@@ -1,6 +1,0 @@
-export {
-  appsIn,
-  knownAppsOf,
-  resolvedAppsOf,
-  withResolvedApps,
-} from "../../../config/model/apps/resolved";

@@ -1,1 +1,0 @@
-export { savedByServer } from "../../../config/model/backups/savedByServer";

@@ -1,2 +1,0 @@
-export { ConfigError, formatProblem } from "../../config/problems/configError";
-export { joinProblems } from "../../config/joinProblems";

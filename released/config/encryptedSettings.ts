@@ -1,7 +1,0 @@
-export {
-  decryptSettings,
-  dummySetting,
-  encryptedPaths,
-  encryptionWarnings,
-  isPassedOn,
-} from "../../config/file/encryptedSettings";

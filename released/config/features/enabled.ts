@@ -1,2 +1,0 @@
-export * from "../../../config/model/features/enabled";
-export { smallestSection } from "../../../config/sections/stackSchema";

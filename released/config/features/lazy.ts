@@ -1,1 +1,0 @@
-export { lazy } from "../../../config/model/features/lazy";

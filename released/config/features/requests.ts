@@ -1,1 +1,0 @@
-export { contentsOf, type Received, receivedBy } from "../../../config/model/features/requests";

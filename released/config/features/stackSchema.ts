@@ -1,1 +1,0 @@
-export { type StackSchema, stackSchemaOf } from "../../../config/sections/stackSchema";

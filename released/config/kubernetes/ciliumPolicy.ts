@@ -1,6 +1,0 @@
-export {
-  ciliumPolicy,
-  clusterwidePolicy,
-  type EgressRule,
-  type IngressRule,
-} from "../../../config/base/kubernetes/ciliumPolicy";

@@ -1,6 +1,0 @@
-export {
-  authorityConfigMap,
-  clusterMark,
-  clusterMarkPath,
-  originOf,
-} from "../../../config/base/kubernetes/clusterMark";

@@ -1,5 +1,0 @@
-export {
-  containerSecurity,
-  nonRootPod,
-  strictContainer,
-} from "../../../config/base/kubernetes/containerSecurity";

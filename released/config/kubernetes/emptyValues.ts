@@ -1,1 +1,0 @@
-export { withoutEmptyValues } from "../../../config/base/kubernetes/emptyValues";

@@ -1,1 +1,0 @@
-export type { Part, ValidFields } from "../../../config/base/kubernetes/fields";

@@ -1,1 +1,0 @@
-export { podsOfPlan, steadyLimitMiB } from "../../../config/model/cluster/pods";

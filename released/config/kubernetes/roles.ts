@@ -1,1 +1,0 @@
-export { boundRole, rbacGroup } from "../../../config/base/kubernetes/roles";

@@ -1,1 +1,0 @@
-export { scriptFile } from "../../../config/base/kubernetes/scriptFile";

@@ -1,1 +1,0 @@
-export { secretVariable } from "../../../config/base/kubernetes/secretVariable";

@@ -1,1 +1,0 @@
-export { hetznerLocation, nodeSchema } from "../../config/sections/node";

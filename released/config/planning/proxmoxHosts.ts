@@ -1,1 +1,0 @@
-export { imageSuffix, isHaManaged, proxmoxHosts } from "../../../config/model/nodes/proxmoxHosts";

@@ -1,8 +1,0 @@
-export {
-  type DecryptedConfig,
-  decryptedConfigSync,
-  PulumiCli,
-  type PulumiResult,
-  resourcesSync,
-  type StackInfo,
-} from "../../../config/base/pulumi/cli";

@@ -1,1 +1,0 @@
-export { maskedSecret, unknownValue } from "../../../config/base/pulumi/engineValues";

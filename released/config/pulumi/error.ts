@@ -1,1 +1,0 @@
-export { PulumiError, withFix } from "../../../config/base/pulumi/error";

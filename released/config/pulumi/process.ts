@@ -1,8 +1,0 @@
-export {
-  pulumiArguments,
-  pulumiEnvironment,
-  type PulumiOptions,
-  runPulumi,
-  runPulumiSync,
-  withPrivateTmpdir,
-} from "../../../config/base/pulumi/process";

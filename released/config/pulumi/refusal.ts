@@ -1,1 +1,0 @@
-export { guarded, guardRun, orRefuse, refuse } from "../../../config/problems/refusal";

@@ -1,1 +1,0 @@
-export { hasEngine, isInline, ofRun } from "../../../config/base/pulumi/run";

@@ -1,1 +1,0 @@
-export { RunError } from "../../../config/base/pulumi/runError";

@@ -1,6 +1,0 @@
-export {
-  factsVariable,
-  parseFacts,
-  reportFact,
-  type RunFact,
-} from "../../../config/base/pulumi/runFacts";

@@ -1,8 +1,0 @@
-export {
-  type ClusterSettings,
-  isValidated,
-  lateValues,
-  throwProblems,
-  validatedSettings,
-  type WrittenNode,
-} from "../../../config/settingsInCode";

@@ -1,8 +1,0 @@
-export {
-  forCode,
-  isInCode,
-  warn,
-  worded,
-  wordedError,
-  wordForCode,
-} from "../../../config/problems/wording";

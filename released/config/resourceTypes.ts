@@ -1,1 +1,0 @@
-export * from "../../config/base/pulumi/resourceTypes";

@@ -1,1 +1,0 @@
-export { mayConnectTo, simulatedVariable } from "../../config/base/pulumi/simulatedRun";

@@ -1,2 +1,0 @@
-export * from "../../config/sections/smtp";
-export { smtpPasswordKey } from "../../config/base/secrets/coreSecrets";

@@ -1,6 +1,0 @@
-export {
-  StackFileError,
-  stackNames,
-  readStackFileAt,
-  readStackFile,
-} from "../../config/file/stackFile";

@@ -1,9 +1,0 @@
-export {
-  argumentOf,
-  type DaemonStage,
-  keepLogs,
-  options,
-  type Report,
-  type Row,
-  runDrills,
-} from "../../../drills/grounds/daemons/run";

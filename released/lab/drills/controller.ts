@@ -1,6 +1,0 @@
-export {
-  applyDefinitions,
-  type RealController,
-  startController,
-  tokenOf,
-} from "../../../drills/harness/controller";

@@ -1,6 +1,0 @@
-export {
-  assemble,
-  fullName,
-  type Image,
-  packagesOf,
-} from "../../../drills/grounds/realNode/images";

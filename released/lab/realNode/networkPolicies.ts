@@ -1,6 +1,0 @@
-export {
-  enforceNetworkPolicies,
-  policyImage,
-  policyProgram,
-  queueRule,
-} from "../../../drills/grounds/realNode/networkPolicies";

@@ -1,6 +1,0 @@
-export {
-  cgroupPrefix,
-  drillCgroups,
-  runOnRealNode,
-  runWithCgroups,
-} from "../../../drills/grounds/realNode/run";
