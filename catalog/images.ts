@@ -46,7 +46,7 @@ export const defaultVersions = {
   talos: "v1.14.8",
   // renovate: datasource=docker depName=ghcr.io/siderolabs/kubelet
   kubernetes: "v1.36.8",
-  /** Long-term support release. The next one needs `mariadb-upgrade`. The pinned operator cannot run it; 26.10.1 and newer can. */
+  /** Long-term support release. The next one needs `mariadb-upgrade`: set the operator's `updateStrategy.mariadbAutoUpgradeEnabled` first. */
   // renovate: datasource=docker depName=docker.io/library/mariadb
   mariaDb: "11.8.10",
   /** Newest version that powerdns-operator supports. */

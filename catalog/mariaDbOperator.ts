@@ -2,7 +2,7 @@ import { type ContainerSize, type InstalledChart, size, vpsWorkload } from "./ch
 
 /** Version of the operator, its agent and its CRDs, which must be equal. */
 // renovate: datasource=docker depName=ghcr.io/mariadb-operator/charts/mariadb-operator
-const version = "26.6.0";
+const version = "26.10.2";
 const source = `${version}, ghcr.io/mariadb-operator/charts`;
 /** The Galera pods authorize the service account of the operator by this namespace. */
 const namespace = "mariadb-operator";

@@ -6,7 +6,11 @@
 trap 'exit 143' TERM
 data=__DATA__
 position=
-# The UUID is zero during a full state transfer.
+# The UUID is zero during a full state transfer. A node that was once the only member then still has the flag
+# safe_to_bootstrap, and a cluster that starts from it overwrites the data of the other nodes.
+if grep -qs '^uuid: *0[0-]*$' "$data/grastate.dat"; then
+  sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 0/' "$data/grastate.dat"
+fi
 if grep -qs '^uuid: *[0-]*[1-9a-f]' "$data/grastate.dat"; then
   position=$(mariadbd --wsrep-recover --disable-log-error 2>&1 |
     sed -n 's/.*WSREP: Recovered position: \(.*:[0-9]\)/\1/p')

@@ -1,7 +1,13 @@
-import { mkdirSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { startCommand } from "../../../components/dns/galera/start";
 import type { Drill, DrillContext } from "../../harness/drill";
 import { galeraFullStop, galeraNodeLost, galeraRestore } from "../../harness/runbooks/services";
-import { type Member, readLatest } from "../../grounds/daemons/galera/cluster";
+import {
+  interruptedTransferState,
+  type Member,
+  readLatest,
+} from "../../grounds/daemons/galera/cluster";
 import { answersOf, type GaleraStage } from "../../grounds/daemons/galera/stage";
 
 type GaleraDrill = Drill<GaleraStage>;
@@ -146,9 +152,45 @@ const loseTwoNodes: GaleraDrill = {
   },
 };
 
+/** Starts a Galera node with the command of its pod. */
+function startAsPod(member: Member, ...options: readonly string[]): void {
+  const entryPoint = `#!/bin/sh\nexec mariadbd --defaults-file="$MEMBER/my.cnf" ${options.join(" ")}\n`;
+  const directory = path.dirname(member.dataDirectory);
+  writeFileSync(path.join(directory, "docker-entrypoint.sh"), entryPoint, { mode: 0o755 });
+  const [, , SCRIPT] = startCommand(member.dataDirectory);
+  member.start('PATH="$MEMBER:$PATH" exec bash -c "$SCRIPT"', { SCRIPT });
+}
+
+const interruptedTransfer: GaleraDrill = {
+  name: "interrupted transfer",
+  description:
+    "a Galera node without data has safe_to_bootstrap: it starts no cluster, and rejoins",
+  run: async (context) => {
+    const [, , hit] = context.stage.members;
+    const stateFile = path.join(hit.dataDirectory, "grastate.dat");
+    await hit.kill();
+    await hit.format();
+    writeFileSync(stateFile, interruptedTransferState);
+    await context.step("it is chosen to start a cluster", async () => {
+      startAsPod(hit, "--wsrep-new-cluster");
+      await context.eventually("MariaDB runs", false, () => Promise.resolve(hit.isRunning));
+      const refusal = "It may not be safe to bootstrap the cluster from this node";
+      context.check("Galera refuses", hit.logTail().includes(refusal), true);
+      const [flag] = /^safe_to_bootstrap:.*/m.exec(readFileSync(stateFile, "utf8")) ?? [];
+      context.check("its flag", flag, "safe_to_bootstrap: 0");
+    });
+    await context.step("it copies the data of the others", async () => {
+      startAsPod(hit);
+      await hit.synced(3);
+    });
+    await checkRecovery(context);
+  },
+};
+
 /** Faults after which the same cluster continues to run. */
 export const faults: readonly GaleraDrill[] = [
   loseDisk,
+  interruptedTransfer,
   cut(
     "cut home",
     "home is cut off: the VPS accept writes, and home rejoins",

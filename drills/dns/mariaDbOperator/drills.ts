@@ -15,6 +15,7 @@ import { blocksOf, stepOf } from "../../harness/runbooks/page";
 import { runCommands, type Variables } from "../../harness/runbooks/runCommands";
 import { galeraOperator } from "../../harness/runbooks/services";
 import { attempt, seconds } from "../../grounds/daemons/command";
+import { interruptedTransferState } from "../../grounds/daemons/galera/cluster";
 import { programOf } from "../../grounds/daemons/prerequisites";
 import { nodesDirectory, type RealNode } from "../../grounds/realNode/node";
 import type { Context } from "../../grounds/realNode/pods/podDrill";
@@ -270,6 +271,42 @@ const powerCut: Drill<RealNodeStage> = {
   },
 };
 
+const interruptedTransfer: Drill<RealNodeStage> = {
+  name: "interrupted transfer",
+  description:
+    "all nodes lose power, and a pod without a position has safe_to_bootstrap: the recovery starts from another pod",
+  run: async (context) => {
+    const members = await membersOf(context);
+    // The operator reads the pods in the order of their names.
+    const hit = members.find(({ pod }) => pod === "galera-0") ?? members[0];
+    const others = members.filter((member) => member !== hit);
+    const uuid = await statusOf(context, hit, "cluster_state_uuid");
+    await setTimeoutOfOperator(context, shortTimeout);
+    // MariaDB keeps the old file open, and so cannot change the new one.
+    const replace = `cd /var/lib/mysql && rm grastate.dat gvwstate.dat && printf %s "$0" >grastate.dat && sync`;
+    const command = ["sh", "-c", replace, interruptedTransferState];
+    await kubectl(context, "exec", hit.pod, "-c", "mariadb", "--", ...command);
+    await hit.node.kill();
+    // Only the others have these writes.
+    await serves(context, others);
+    await Promise.all(others.map(({ node }) => node.kill()));
+    await context.step("that pod returns first", async () => {
+      await hit.node.start();
+      await recoveryBegins(context);
+      for (const { node } of others) await node.start();
+      const size = () => statusOf(context, hit, "cluster_size");
+      await context.eventually("Galera nodes", "3", size, longSeconds);
+      await type(context, restartNameServers);
+      await isWhole(context);
+    });
+    context.check(
+      "the cluster keeps its UUID",
+      await statusOf(context, hit, "cluster_state_uuid"),
+      uuid,
+    );
+  },
+};
+
 const allDown: Drill<RealNodeStage> = {
   name: "all down",
   description:
@@ -377,4 +414,12 @@ const twoReturn: Drill<RealNodeStage> = {
   },
 };
 
-export const drills = [update, wrongVersion, powerCut, allDown, twoLost, twoReturn];
+export const drills = [
+  update,
+  wrongVersion,
+  powerCut,
+  interruptedTransfer,
+  allDown,
+  twoLost,
+  twoReturn,
+];

@@ -18,7 +18,7 @@ export interface MariaDbOptions {
 export class MariaDbServer {
   private daemon: Daemon | undefined;
   public readonly socket: string;
-  private readonly dataDirectory: string;
+  public readonly dataDirectory: string;
   private readonly errorLog: string;
 
   public constructor(

@@ -30,6 +30,13 @@ export interface MemberStatus {
   readonly size: number;
 }
 
+/** The `grastate.dat` of a Galera node that was once the only member, and was killed during a full state transfer. */
+export const interruptedTransferState = `version: 2.1
+uuid:    00000000-0000-0000-0000-000000000000
+seqno:   -1
+safe_to_bootstrap: 1
+`;
+
 /** As the liveness probe. */
 const restartAfterMilliseconds = 10_000;
 
@@ -81,7 +88,7 @@ export class Member extends MariaDbServer {
   }
 }
 
-/** Configuration files of a Galera node: the options that mariadb-operator 26.6 writes, and ours. */
+/** Configuration files of a Galera node: the options that mariadb-operator writes, and ours. */
 function memberConfiguration(
   { name, address }: Host,
   hosts: readonly Host[],

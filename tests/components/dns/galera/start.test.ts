@@ -5,13 +5,16 @@ import path from "node:path";
 import { startCommand } from "../../../../components/dns/galera/start";
 
 const uuid = "0a1b2c3d-0000-11f1-8000-000000000001";
+const zeroUuid = uuid.replaceAll(/\w/g, "0");
 const position = `--wsrep-start-position=${uuid}:42`;
 let data: string;
 const write = (name: string, text: string): void => {
   writeFileSync(path.join(data, name), text, { mode: 0o755 });
 };
-const writeState = (id: string): void => {
-  write("grastate.dat", `uuid:    ${id}\nseqno:   -1\nsafe_to_bootstrap: 0\n`);
+const stateOf = (id: string, flag: number): string =>
+  `version: 2.1\nuuid:    ${id}\nseqno:   -1\nsafe_to_bootstrap: ${flag}\n`;
+const writeState = (id: string, flag = 0): void => {
+  write("grastate.dat", stateOf(id, flag));
 };
 
 /** @returns the printed position, and the arguments of the image's entry point */
@@ -45,8 +48,19 @@ describe("the start of a Galera pod", () => {
   });
 
   it.each([
+    ["clears", "an incomplete state transfer", zeroUuid, undefined, 0],
+    ["keeps", "a crash of the only member", uuid, undefined, 1],
+    ["keeps", "a failed recovery", uuid, "exit 1", 1],
+    ["keeps", "a crash, if the UUID ends in 1", zeroUuid.replace(/0$/, "1"), undefined, 1],
+  ])("%s safe_to_bootstrap after %s", (_verb, _cause, id, recovery, flag) => {
+    writeState(id, 1);
+    start(recovery);
+    expect(readFileSync(path.join(data, "grastate.dat"), "utf8")).toBe(stateOf(id, flag));
+  });
+
+  it.each([
     ["an empty disk", undefined, undefined],
-    ["an incomplete state transfer", uuid.replaceAll(/\w/g, "0"), undefined],
+    ["an incomplete state transfer", zeroUuid, undefined],
     ["a failed recovery", uuid, "exit 1"],
     ["a recovery without a position", uuid, `echo "WSREP: Recovered position: ${uuid}:-1"`],
   ])("only joins after %s, also with that file", (_, id, recovery) => {
