@@ -27,6 +27,7 @@ import { labelsOf } from "./workloads/appNames";
 import { type BackupSecrets, prepareVolumeBackups, volumeBackups } from "./apps/volumeBackups";
 import { allowedRequests } from "../config/sections/values/appCalls";
 import { ciliumPolicy } from "../config/base/kubernetes/ciliumPolicy";
+import { wasReleasedWithoutDatabase } from "../migrations/state/databases";
 import { policySpec } from "./apps/networkPolicy";
 import { gpuRuntime } from "./apps/nodes";
 import { cronJobSpec, deploymentSpec } from "./apps/pod";
@@ -181,7 +182,7 @@ function withClusterFacts(app: AppModel, settings: AppArgs["settings"]): AppMode
 /** The inputs of the component. The policy pack reads them. */
 function policyInputs(app: AppModel, entry: ResolvedApp["entry"]): pulumi.Inputs {
   const hasAddedDatabase =
-    entryOf(entry)?.wasReleasedWithoutDatabase && isOn(valueAt(entry, "database"));
+    wasReleasedWithoutDatabase(entryOf(entry)) && isOn(valueAt(entry, "database"));
   return {
     app: app.name,
     site: app.site,

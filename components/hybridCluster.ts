@@ -24,6 +24,7 @@ import { guardDeletions } from "./deletions/guard";
 import { ClusterProvider } from "./kubernetes/clusterProvider";
 import { transformKubernetesResources } from "./kubernetes/transformations";
 import { requireCheckpoints } from "./run/checkpoints";
+import { requireMigratedState } from "./run/migration";
 import { warnOfOldEngine } from "./run/oldEngine";
 import { PersistentAuth } from "./cluster/persistentAuth";
 import { CertManager } from "./platform/certManager";
@@ -164,6 +165,7 @@ export class HybridCluster extends pulumi.ComponentResource {
 /** Checks the engine, and starts what all clusters of a run share. */
 function prepareRun(): void {
   orRefuse(requireCheckpoints);
+  orRefuse(requireMigratedState);
   // An inline program of the Automation API imports this file before its stack exists.
   transformKubernetesResources();
   guardDeletions();
@@ -217,7 +219,7 @@ function createProvider(
       // An interrupted run may have created objects that the state lacks. The program names all its
       // objects, so it can adopt them. `guardDeletions` refuses the renames that this would let through.
       upsertExistingObjects: true,
-      // Takes fields from the managers of earlier releases and of changes by hand.
+      // Takes fields from other managers, such as those of changes by hand.
       enablePatchForce: true,
     },
     opts,

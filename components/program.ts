@@ -15,6 +15,7 @@ import { withHelmValues } from "./helm/charts";
 import { HybridCluster } from "./hybridCluster";
 import { vendorProviders } from "./machines/vendorProviders";
 import { requireCheckpoints } from "./run/checkpoints";
+import { requireMigratedState } from "./run/migration";
 import { createApplications } from "./stack/applications";
 import { createServices } from "./stack/services";
 import { markCluster } from "./stack/stackMark";
@@ -29,6 +30,7 @@ export const createProgram = (features: Features): StackOutputs =>
 
 function createResources(features: Features): StackOutputs {
   requireCheckpoints();
+  requireMigratedState();
   const { settings, secrets, upgrade } = loadConfig(reportVolumeProblems, features);
   const { name } = settings.cluster;
   // Before the first resource, which waits for it.

@@ -11,7 +11,7 @@ import { toleranceOfRun } from "./checks/common/tolerance";
 import { ConfigError } from "./problems/configError";
 import { joinProblems } from "./joinProblems";
 import { encryptionWarnings, hideEncrypted } from "./file/encryptedSettings";
-import { withDeployedDatabases } from "./deployed/state/databases";
+import { withDeployedDatabases } from "../migrations/state/databases";
 import { deployedVersions, withDeployedVersions } from "./deployed/state/versions";
 import { enabledFeatures, neededSecrets, unusedSecrets } from "./model/features/enabled";
 import type { Features } from "./model/features/feature";

@@ -3,7 +3,7 @@ import type { Check } from "./checks/common/check";
 import { type Tolerance, tolerateAll, tolerateDeployed } from "./checks/common/tolerance";
 import { ConfigError } from "./problems/configError";
 import { joinProblems } from "./joinProblems";
-import { withDeployedDatabases } from "./deployed/state/databases";
+import { withDeployedDatabases } from "../migrations/state/databases";
 import { stateReader, type ReadState } from "./base/pulumi/cli";
 import { decryptSettings, encryptedPaths } from "./file/encryptedSettings";
 import type { Features } from "./model/features/feature";

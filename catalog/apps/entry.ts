@@ -163,8 +163,6 @@ export interface ReadyMade {
   readonly isDatabaseOptional?: boolean;
   /** Whether the owner's settings name another database. It then gets none. */
   hasOwnDatabase?(facts: EntryFacts): boolean;
-  /** Whether an earlier release deployed it without a database. Such an application gets `database: false`. */
-  readonly wasReleasedWithoutDatabase?: boolean;
   /** Its key `login`. It applies with `hybrid:login` and a host name, unless the owner writes `login: false`. */
   readonly login?: "oidc" | "proxy" | Values<unknown>;
   /** Only an entry whose settings enforce or name the groups of `oidc` has it. Undefined if they enforce these. */

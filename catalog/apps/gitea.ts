@@ -141,7 +141,6 @@ export const gitea: ReadyMade = {
   database: "postgres",
   peakConnections: (env) => Number(env["GITEA__database__MAX_OPEN_CONNS"]),
   isDatabaseOptional: true,
-  wasReleasedWithoutDatabase: true,
   hasOwnDatabase: (facts) => hasOwnIni(facts) || setsSection(facts, "database"),
   login: { mode: "oidc", redirects: ["/user/oauth2/login/callback"] },
   groupGap: (_facts, groups) =>

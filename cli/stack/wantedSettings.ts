@@ -1,6 +1,6 @@
 import { checksWithoutCapacity } from "../../config/checks";
 import { tolerateAll } from "../../config/checks/common/tolerance";
-import { notesWithoutState } from "../../config/deployed/state/databases";
+import { notesWithoutState } from "../../migrations/state/databases";
 import type { ReadState } from "../../config/base/pulumi/cli";
 import { decryptSettings } from "../../config/file/encryptedSettings";
 import type { Settings } from "../../config/sections/settings";

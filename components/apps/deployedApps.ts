@@ -18,6 +18,7 @@ import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { deployedResources } from "../../config/base/pulumi/stackState";
 import { toStrings } from "../../config/base/values";
 import { hcloudStorageClass } from "../../config/model/storage/volumeClasses";
+import { randomVariablesOf } from "../../migrations/state/keptSecrets";
 import { homeAccessLabel } from "../home/names";
 import { datastoreAnnotation, datastoreOf, machineAnnotation } from "./claims";
 import { type ContainerText, textsOfPod } from "./expansion";
@@ -31,12 +32,8 @@ const types = {
   cronJob: "kubernetes:batch/v1:CronJob",
   deployment: "kubernetes:apps/v1:Deployment",
   namespace: "kubernetes:core/v1:Namespace",
-  password: "random:index/randomPassword:RandomPassword",
   secret: "kubernetes:core/v1:Secret",
 };
-
-/** The name of a password's resource: that of its App, and the variable. */
-const passwordName = /^(.*)-(\w+)$/;
 
 const childrenOfApps = (resources: JsonObject, type: string) =>
   Object.entries(resources).flatMap(([urn, resource]) => {
@@ -118,7 +115,6 @@ const hasHomeAccess = (namespace: Namespace): boolean =>
 
 /** @param resources type and outputs of each resource of a state, by URN */
 export function appsInState(resources: JsonObject): readonly DeployedApp[] {
-  const passwords = childrenOfApps(resources, types.password);
   const claimsIn = byNamespace(resources, resourceType.claim);
   const secretsIn = byNamespace(resources, types.secret);
   const configMapsIn = byNamespace(resources, types.configMap);
@@ -136,11 +132,6 @@ export function appsInState(resources: JsonObject): readonly DeployedApp[] {
       .filter((claim) => !isShared(claim))
       .map(volumeOf);
     const { urls, generatedSecrets: listed } = outputs.get(resourceName) ?? {};
-    // Earlier releases have a resource for each.
-    const generatedSecrets = passwords.flatMap((password) => {
-      const [, owner, variable = ""] = passwordName.exec(password.resourceName) ?? [];
-      return owner === resourceName ? [variable] : [];
-    });
     const isHomeOnly = hasHomeAccess(namespace);
     const secrets = secretsIn(name).map(nameOf);
     const hasExternalPods = secrets.includes(variablesSecret);
@@ -149,7 +140,9 @@ export function appsInState(resources: JsonObject): readonly DeployedApp[] {
     return {
       name,
       volumes,
-      generatedSecrets: [...new Set([...toStrings(listed), ...generatedSecrets])],
+      generatedSecrets: [
+        ...new Set([...toStrings(listed), ...randomVariablesOf(resources, resourceName)]),
+      ],
       services: servicesBySecrets(name, secrets, hasProxy),
       backedUp: backedUpClaims(cronJobsIn(name)),
       hostnames: toStrings(urls).map((url) => url.replace("https://", "")),

@@ -1,12 +1,11 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { objectAt } from "../../config/base/json";
 import type { Deployment } from "../../config/base/kubernetes/kinds/builtIn";
 import type { App } from "../../config/model/apps/apps";
 import { deployedResources } from "../../config/base/pulumi/stackState";
+import { hasDefaultedStrategy } from "../../migrations/state/defaultedStrategy";
 import { resourceHook } from "../run/hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
-import { fieldManagerKey } from "../kubernetes/objectAnnotations";
 import {
   rejectSuspendedByRestore,
   rejectUnfinishedRestore,
@@ -49,26 +48,15 @@ interface AppDeploymentArgs {
   readonly spec: k8s.types.input.apps.v1.DeploymentSpec;
 }
 
-/** Whether an earlier release has deployed the application with the defaults of `rollingUpdate`. */
-async function hasDefaultedStrategy(app: App): Promise<boolean> {
-  const deployments = Object.entries(await deployedResources())
-    .filter(([urn]) => urn.includes("hybrid:app:App$kubernetes:apps/v1:Deployment::"))
-    .map(([, resource]): Deployment => objectAt(resource, "outputs"));
-  return deployments.some(
-    ({ metadata, spec }) =>
-      metadata?.name === app.name &&
-      spec?.strategy?.type === "RollingUpdate" &&
-      !metadata.annotations?.[fieldManagerKey],
-  );
-}
-
 /**
  * A preview does not run `switchToRecreate`, so the provider's dry run would fail. The provider skips the dry
  * run of an object with an unknown value.
  */
 function withoutFailingDryRun(app: App, args: AppDeploymentArgs): k8s.apps.v1.DeploymentArgs {
   if (!pulumi.runtime.isDryRun()) return args;
-  const marker = hasDefaultedStrategy(app).then((is) => (is ? pulumi.unknown : undefined));
+  const marker = deployedResources().then((resources) =>
+    hasDefaultedStrategy(resources, app.name) ? pulumi.unknown : undefined,
+  );
   const annotations = {
     ...args.metadata.annotations,
     "hybrid.cluster/first-volume": pulumi.output(marker) as unknown as pulumi.Output<string>,

@@ -1,6 +1,8 @@
 import { type JsonObject, textAt } from "../../config/base/json";
 import { exportedResources } from "../../config/base/pulumi/stackState";
 import { warn } from "../../config/problems/wording";
+import { dueChanges } from "../../migrations/steps";
+import { warnOfDueSteps } from "../run/migration";
 import { engineArguments, scopeOf } from "./engineScope";
 import { type Deployed, type Details, isKey } from "./findings";
 
@@ -18,8 +20,14 @@ function assumedResources(state: JsonObject): readonly Deployed[] {
 
 /** Asks the CLI and reads its command line. @param state type and outputs of each resource, by URN */
 export function detailsOf(state: JsonObject): Details {
-  const all = (exportedResources() as readonly Deployed[] | undefined) ?? assumedResources(state);
-  const current = all.filter((resource) => !("delete" in resource));
+  const exported = exportedResources() as readonly Deployed[] | undefined;
+  const all = exported ?? assumedResources(state);
+  warnOfDueSteps();
+  // A preview judges as if the steps had run. Assumed resources have no options.
+  const changes = dueChanges(exported ?? []);
+  const current = all
+    .filter((resource) => !("delete" in resource))
+    .map((resource) => ({ ...resource, ...changes.get(resource.urn) }));
   return {
     ...scopeOf(engineArguments(), process.env, all),
     resources: new Map(current.map((resource) => [resource.urn, resource])),

@@ -2,13 +2,14 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import { asGuardRefusal, guarded, refuse } from "../../config/problems/refusal";
+import { asGuardRefusal, guarded, guardRun, refuse } from "../../config/problems/refusal";
 import { hasEngine, isInline, ofRun } from "../../config/base/pulumi/run";
 import { RunError } from "../../config/base/pulumi/runError";
 import { warn } from "../../config/problems/wording";
 import { replacedNode } from "../../config/base/pulumi/replaceRun";
 import { deployedResources } from "../../config/base/pulumi/stackState";
 import { providerComponents } from "../kubernetes/unregisteredObjects";
+import { unreadableStateErrors } from "../run/migration";
 import { driverRemovalErrors } from "./csiDriver";
 import { hasInternals, watchDeclarations } from "./declarations";
 import { detailsOf } from "./details";
@@ -33,6 +34,14 @@ const grpcStatus = { cancelled: 1, unavailable: 14 };
 const unknownSdk =
   "@pulumi/pulumi: the guard against renamed and removed resources does not work with this installation, so read the deletions in the preview. Fix: install one copy, in the version of hybrid's devDependencies (docs/pulumi/components.md#rename-or-remove)";
 
+/** Without a comparison, an update can delete any resource. @throws RunError */
+async function runUnguarded(): Promise<void> {
+  await warn(unknownSdk);
+  if (pulumi.runtime.isDryRun()) return;
+  const [error] = unreadableStateErrors(Object.keys(await deployedResources()));
+  if (error !== undefined) throw new RunError(error);
+}
+
 function startGuard(monitor: Monitor): void {
   let [isRefused, hasEngineStopped, hasEnded] = [false, false, false];
   let next: Promise<void> | undefined;
@@ -54,7 +63,7 @@ function startGuard(monitor: Monitor): void {
         await setImmediate();
         next = undefined;
         const canCompare = hasInternals(declared.size > 0);
-        if (!canCompare) await warn(unknownSdk);
+        if (!canCompare) await runUnguarded();
         const errors = isRefused || !canCompare ? [] : await errorsOf(comparison);
         if (errors.length > 0) asGuardRefusal(new RunError(errors.join("\n")));
       } catch (error) {
@@ -103,6 +112,7 @@ function startGuard(monitor: Monitor): void {
       return [
         ...renames,
         ...comparison.removals(pulumi.getStack()),
+        ...unreadableStateErrors(comparison.missing().map(({ urn }) => urn)),
         // A renamed component needs only its alias.
         ...(renames.length > 0 ? [] : await driverRemovalErrors(comparison.missing())),
       ];
@@ -128,6 +138,6 @@ export const guardDeletions: () => object = ofRun(() => {
   const monitor = pulumi.runtime.getMonitor() as unknown as Partial<Monitor> | undefined;
   if (monitor?.registerResource && monitor.signalAndWaitForShutdown && hasInternals(false))
     startGuard(monitor as Monitor);
-  else void warn(unknownSdk);
+  else void guardRun(runUnguarded());
   return {};
 });

@@ -6,6 +6,7 @@ import type { Settings } from "../../config/sections/settings";
 import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { parseVersion } from "../../config/base/versions";
 import { placementOf } from "../../config/model/nodes/placement";
+import { publicNameServerStrategy } from "../../migrations/state/nameServers";
 import { noEvictionTolerations } from "../workloads/placement";
 import { configHashKey } from "../workloads/configHash";
 import { apiPort, databaseClientLabel, dnsPort, type NameServerRole, pdnsLabels } from "./names";
@@ -153,9 +154,8 @@ export function nameServerSpec(
   const labels = labelsOf(endpoint);
   return {
     replicas: 1,
-    // The API must stay available, because powerdns-operator does not retry a failed change. A `server` pod of
-    // 0.3.0 keeps the address from its Service until it is deleted, so it must end before the rollout does.
-    strategy: { type: endpoint === undefined ? "RollingUpdate" : "Recreate" },
+    // The API must stay available, because powerdns-operator does not retry a failed change.
+    strategy: { type: endpoint === undefined ? "RollingUpdate" : publicNameServerStrategy },
     // Cilium must forward to the new pod before the next name server stops.
     ...(endpoint !== undefined && { minReadySeconds: 5 }),
     selector: { matchLabels: labels },

@@ -6,7 +6,7 @@ import { textAt } from "../../config/base/json";
 import { bcrypt } from "../../config/base/secrets/bcrypt";
 import { changedKeyProblems, type LastingKey } from "../../config/deployed/changes/changedKeys";
 import { deriveKey } from "../../config/base/secrets/derive";
-import { type KeptSecret, keptSecretsIn } from "../../config/deployed/state/keptSecrets";
+import { type KeptSecret, keptSecretsIn } from "../../migrations/state/keptSecrets";
 import { isRecovery } from "../../config/base/pulumi/recoveryRun";
 import { isSeed } from "../../config/deployed/state/seed";
 import { asGuardRefusal, refuse } from "../../config/problems/refusal";
@@ -18,7 +18,7 @@ import type { DerivedKeys } from "./derivedKeys";
 import { liveValues, statedValues } from "./storedValues";
 
 interface Request extends LastingKey {
-  /** Of the random password that earlier releases created for it. */
+  /** Of its random password, if the state has one or the program lacks `PersistentAuth`. */
   readonly resourceName: string;
   /** Whether the last run generated it too. Default: yes. */
   readonly wasGenerated?: () => Promise<boolean>;
@@ -124,7 +124,7 @@ class LastingSecrets {
 const ofStacks = new WeakMap<pulumi.Resource, LastingSecrets>();
 
 /**
- * From now on, the stack derives its lasting secrets. The random ones of earlier releases move below `parent`, and
+ * From now on, the stack derives its lasting secrets. Those of `keptSecretsIn` move below `parent`, and
  * stay there when their application or feature is removed.
  */
 export function provideLastingSecrets(

@@ -5,8 +5,6 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { fieldManagerKey } from "../kubernetes/objectAnnotations";
 import { clusterwidePolicy } from "../../config/base/kubernetes/ciliumPolicy";
-import { textAt } from "../../config/base/json";
-import { exportedResources } from "../../config/base/pulumi/stackState";
 import { type Dependencies, dependenciesOf } from "../run/dependencies";
 import type { MtuChain } from "../../config/model/network/mtuChain";
 import type { ClusterPlacement } from "../../config/model/nodes/placement";
@@ -42,17 +40,6 @@ export interface ClusterNetworkArgs extends Dependencies {
   /** Values of Cilium in the stack file, which a transformation applies. */
   readonly overrides?: ChartValues | undefined;
 }
-
-/**
- * Whether the state has the patch of the GatewayClass without `retainOnDelete`, as 0.7.0 wrote it. The engine deletes
- * with the options of the state. So this run declares the unchanged patch once more, and the next one forgets it.
- */
-const isDeployedUnretained = (name: string): boolean =>
-  (exportedResources() ?? []).some(
-    (resource) =>
-      textAt(resource, "urn").endsWith(`:GatewayClassPatch::${name}`) &&
-      resource["retainOnDelete"] !== true,
-  );
 
 /** Cilium and the CRDs of the Gateway API. */
 export class ClusterNetwork extends pulumi.ComponentResource {
@@ -102,7 +89,7 @@ export class ClusterNetwork extends pulumi.ComponentResource {
     const isOff = (...keys: string[]) => String(valueAt(args.overrides, ...keys)) === "false";
     const hasClass =
       !isOff("gatewayAPI", "enabled") && !isOff("gatewayAPI", "gatewayClass", "create");
-    if (hasClass || isDeployedUnretained(`${name}-gateway-class`)) {
+    if (hasClass) {
       // By default, Envoy turns gRPC-Web into gRPC, also for a pod that speaks only HTTP/1.1 (cilium#31933).
       const config = { kind: "CiliumGatewayClassConfig", name: "cilium", namespace: "kube-system" };
       const httpOptions = { grpcWebTranslation: { enabled: false } };

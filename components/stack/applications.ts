@@ -11,7 +11,6 @@ import type { Settings } from "../../config/sections/settings";
 import { App, type AppArgs } from "../app";
 import { backUpExports } from "../apps/exportBackups";
 import { guardApps } from "../apps/guard";
-import { keepRemovedNamespaces } from "../apps/keptNamespaces";
 import { type RegistryCredentials, registryCredentials } from "../apps/registry";
 import type { EnabledFeatures } from "../features/createFeatures";
 import { homeAccess } from "../home/homeAccess";
@@ -81,7 +80,6 @@ export function createApplications(
     () => auth.keys.warnOfUnusedNumbers(),
     () => undefined,
   );
-  void keepRemovedNamespaces(settings, { provider: cluster.kubernetes });
 
   const urls = Object.fromEntries(apps.map(({ entry, app }) => [entry.name, app.urls]));
   return { urls, registryPassword: registry?.password, custom };

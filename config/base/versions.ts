@@ -22,7 +22,7 @@ interface TalosRelease extends SupportedVersion {
 /** The newest release of Talos that the program supports. A new cluster gets it. */
 export const newestTalos: string = defaultVersions.talos;
 
-/** The newest release of the minor version before it. Clusters of hybrid 0.5.0 to 0.7.0 got it by default. */
+/** The newest release of the minor version before it. */
 export const previousTalos = "v1.13.14";
 
 /** Talos 1.12 and older lack configuration documents that the program needs. */

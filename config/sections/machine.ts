@@ -38,7 +38,7 @@ export const machineSchema = z.strictObject({
   dataDisk: disk
     .optional()
     .describe(
-      "A second disk with the volumes of applications, as earlier releases offered it. A further disk is now a share.",
+      "A second disk with the volumes of applications. For a new machine, make a further disk a share instead.",
     ),
   volumesGiB: z
     .int()

@@ -15,7 +15,7 @@ export const randomManager = (): string => `pulumi-kubernetes-${randomBytes(4).t
 /** @param outputs of the object in the state; undefined for a creation */
 export const managerOf = (object: ApiObject, outputs?: Properties): string =>
   annotationOf(object, "pulumi.com/patchFieldManager") ||
-  // The lab of release 0.2.0 stored no manager, and used this one.
+  // The objects of a recorded state without this output have the default manager.
   (outputs === undefined ? randomManager() : textAt(outputs, managerKey) || "pulumi-kubernetes");
 
 /** Whether an apply takes fields from other managers. An annotation cannot switch the provider's setting off. */

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { command } from "../../cli/base/command/runMain";
 import { recover } from "../../cli/commands/recover/recoverStack";
+import { labStack } from "../../cli/stack/selectStack";
 import { projectDirectory } from "../../config/base/root";
 import { defaultNetworks, Lab, LabError, labDirectory } from "../lab";
 import { readSource, readSourceRecord } from "../stackFile/source";
@@ -24,6 +25,8 @@ command(async () => {
     await endEngines(labDirectory, say);
     return recover(
       {
+        directory: labDirectory,
+        stack: labStack,
         pulumi: lab.cli,
         unlock: () => unlockLab(lab),
         findNumber: simulatedHetzner(lab.world),

@@ -2,6 +2,8 @@ import { readFileSync } from "node:fs";
 import { backendFiles } from "../../cli/stack/state/backendFiles";
 import { incompleteResources, readIncomplete } from "../../cli/deploy/recovery/incomplete";
 import { type Unlocked, unlock } from "../../cli/stack/state/lock";
+import { migrateState } from "../../cli/stack/state/migrateState";
+import { labStack } from "../../cli/stack/selectStack";
 import { adoptOrphans, type Adoption } from "../../cli/deploy/recovery/orphans";
 import type { Lab } from "../lab";
 import { hybridProgram } from "../operatorShell";
@@ -23,8 +25,12 @@ export const unlockLab = (lab: Lab): Promise<Unlocked> =>
   );
 
 /** Makes the lab usable again after a killed run. */
-export async function recoverLab(lab: Lab): Promise<Adoption> {
+export async function recoverLab(
+  lab: Lab,
+  say: (line: string) => void = () => undefined,
+): Promise<Adoption> {
   const { unfinished } = await unlockLab(lab);
+  await migrateState({ directory: lab.directory, stack: labStack, pulumi: lab.cli }, say);
   return adoptOrphans(lab.cli, simulatedHetzner(lab.world), { unfinished });
 }
 
@@ -61,7 +67,7 @@ async function readFailed(lab: Lab, say: (line: string) => void): Promise<void> 
 
 async function readKilled(lab: Lab, say: (line: string) => void): Promise<void> {
   say("the last run was killed: recovering, as 'hybrid recover --stack lab' does …");
-  const { adopted, problems } = await recoverLab(lab);
+  const { adopted, problems } = await recoverLab(lab, say);
   for (const { urn } of adopted) say(`took over ${urn}`);
   for (const problem of problems) say(`NOT looked up: ${problem}`);
 }

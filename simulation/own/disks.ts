@@ -95,7 +95,7 @@ export function configureDisks(store: Store, given: OwnMachine, running: NodeCon
     ...disk.partitions,
     ...(disk === system ? state : []),
   ]);
-  const first = provision(withState, system?.device ?? "", running.volumes ?? []);
+  const first = provision(withState, system?.device ?? "", running.volumes);
   recordsOf(store).disks.put(ownMachineId(given), first.mounted);
   const own = (running.dataVolumes ?? []).reduce((machine, { match, ...volume }) => {
     const disk = machine.disks.find(

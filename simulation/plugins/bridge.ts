@@ -6,7 +6,7 @@ import { isProperties, type Properties, revealAll } from "./values";
 
 /* The faults of the Terraform bridge inside an official plugin. No preview, `check` or `diff` shows them. */
 
-/** The first bridge that stores a `timeouts` with an unset member. Releases up to 0.5.0 need it to deploy a node. */
+/** The first bridge that stores a `timeouts` with an unset member. A program that sends such a value needs it to deploy a node. */
 export const bridgeWithPartialTimeouts = "3.135.0";
 
 /** The setting of a world whose Talos plugin has another bridge than the pinned one. */

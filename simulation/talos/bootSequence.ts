@@ -20,7 +20,7 @@ export const hasVar = ({ disks }: Records, { id }: Machine): boolean =>
 export function updateDisk({ disks }: Records, machine: Machine, record: InstalledMachine): void {
   const disk = disks.get(machine.id);
   if (record.isUp && Object.keys(disk?.errors ?? {}).length === 0) return;
-  const next = mountVolumes(record.running.volumes ?? [], disk?.partitions ?? [], machine.diskMiB);
+  const next = mountVolumes(record.running.volumes, disk?.partitions ?? [], machine.diskMiB);
   if (!isDeepStrictEqual(disk, next)) disks.put(machine.id, next);
 }
 

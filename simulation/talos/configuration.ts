@@ -33,8 +33,7 @@ export interface NodeConfiguration {
   /** Images by name. */
   readonly staticPods: Readonly<Record<string, string>>;
   readonly kernelModules: readonly string[];
-  /** The lab of an earlier release has recorded none. */
-  readonly volumes?: readonly Volume[];
+  readonly volumes: readonly Volume[];
   /** The user volumes on other disks, each with its disk selector. */
   readonly dataVolumes?: readonly (Volume & { readonly match: string })[];
   /** The file systems that it mounts below `/var/mnt`, each with its selector. */

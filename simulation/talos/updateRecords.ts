@@ -5,7 +5,6 @@ import { type Network, readNetwork } from "../network/network";
 import { powerEvents } from "../powerLog";
 import type { Store } from "../store";
 import { allServices, hasVar, startServices, updateDisk } from "./bootSequence";
-import { nodeConfiguration } from "./configuration";
 import { Etcd, knows, type Participant } from "./etcd";
 import { TalosFaults } from "./faults";
 import { nodeAddress, nodeName, simulatedNode } from "./node";
@@ -87,12 +86,7 @@ function updateMachine(
   }
   const isUp = network.isUp(machine);
   if (isUp) updateDisk(records, machine, record);
-  const { boot } = record;
-  if (boot !== undefined && boot.schematic === undefined) {
-    // The lab of an earlier release has recorded no schematic.
-    const { installerSchematic } = nodeConfiguration(records.configurations.get(id)?.running ?? "");
-    records.machines.put(id, { ...record, isUp, boot: { ...boot, schematic: installerSchematic } });
-  } else if (isUp !== record.isUp) {
+  if (isUp !== record.isUp) {
     records.machines.put(id, { ...record, isUp, waitsFor: allServices });
     records.mounts.remove(id);
   }

@@ -2,7 +2,7 @@ import { appsInState, textsInState } from "../../components/apps/deployedApps";
 import { identityWarnings, skippedBackupWarnings } from "../../components/apps/lastingEdits";
 import { resolvedAppsOf } from "../../config/model/apps/resolved";
 import { backupWarnings } from "../../config/deployed/changes/backupChanges";
-import { exposedKeyWarnings } from "../../config/deployed/state/exposedKey";
+import { exposedKeyWarnings } from "../../migrations/state/exposedKey";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../config/base/json";
 import { dataWarnings } from "../../config/deployed/apps/changes";
 import type { Settings } from "../../config/sections/settings";

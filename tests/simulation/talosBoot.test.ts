@@ -61,7 +61,7 @@ describe("the system disk", () => {
   ])(
     "has a whole volume of $localPathGiB GiB at $site, and the same /var after a reset",
     async (node) => {
-      const { volumes = [] } = nodeConfiguration(await patched(volumeDocuments(node)));
+      const { volumes } = nodeConfiguration(await patched(volumeDocuments(node)));
       const diskMiB = Math.floor(systemDiskGiB(node) * 1_024);
       const first = mountVolumes(volumes, [], diskMiB);
       expect(first.partitions[1]?.sizeMiB).toBe(node.localPathGiB * 1_024);

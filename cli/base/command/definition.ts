@@ -64,7 +64,7 @@ export interface CommandDefinition<
   readonly options?: Own;
   /**
    * Adds `--stack` and resolves it. A command that creates a stack declares its own. With `orAll`, `--all` takes its place.
-   * With `optional`, a kubeconfig is enough: without a project or a selected stack, the stack is empty.
+   * With `optional`, the command needs no project, because a kubeconfig or the backend is enough. Without a project or a selected stack, the stack is empty.
    */
   readonly stack?: true | "optional" | "orAll" | undefined;
   /** With `false`, the command also runs outside a project, and keeps the working directory. */

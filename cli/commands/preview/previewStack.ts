@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { unknownStateVariable } from "../../../config/checks/common/tolerance";
 import { formatProblem } from "../../../config/problems/configError";
-import { notesWithoutState } from "../../../config/deployed/state/databases";
+import { notesWithoutState } from "../../../migrations/state/databases";
 import { encryptedPaths, decryptSettings } from "../../../config/file/encryptedSettings";
 import { checkWithEngine } from "../../../config/file/engineParser";
 import { type Json, objectAt } from "../../../config/base/json";
@@ -23,6 +23,7 @@ import { offlineEnvironment } from "../../../simulation/engine/offlineEnvironmen
 import { installPlugins } from "../../../simulation/plugins/install";
 import { Store } from "../../../simulation/store";
 import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
+import { migratesVariable } from "../../../migrations/steps";
 import { Progress } from "../../base/terminal/progress";
 import { shellWord } from "../../base/terminal/shell";
 import { readPlan } from "../../deploy/guard/readPlan";
@@ -117,6 +118,7 @@ async function runPreview(
             env: {
               ...env,
               [factsVariable]: facts,
+              [migratesVariable]: "true",
               PULUMI_DEBUG_COMMANDS: "true",
               PULUMI_ENABLE_STREAMING_JSON_PREVIEW: "false",
             },

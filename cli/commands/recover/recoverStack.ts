@@ -1,11 +1,11 @@
-import type { PulumiCli } from "../../../config/base/pulumi/cli";
 import { adoptOrphans } from "../../deploy/recovery/orphans";
 import type { FindNumber } from "../../deploy/recovery/vendors";
+import type { StackContext } from "../../stack/context";
 import type { Unlocked } from "../../stack/state/lock";
+import { migrateState } from "../../stack/state/migrateState";
 
 /** The stack to recover, in production or in the lab. */
-interface RecoverableStack {
-  readonly pulumi: PulumiCli;
+interface RecoverableStack extends Pick<StackContext, "directory" | "stack" | "pulumi"> {
   /** Removes the lock of a killed run. */
   readonly unlock: () => Promise<Unlocked>;
   readonly findNumber: FindNumber;
@@ -20,13 +20,14 @@ interface RecoverableStack {
  * @throws RecoveryError
  */
 export async function recover(
-  { pulumi, unlock: removeLock, findNumber, nextCommand }: RecoverableStack,
+  { directory, stack, pulumi, unlock: removeLock, findNumber, nextCommand }: RecoverableStack,
   log: (line: string) => void,
 ): Promise<number> {
   log("checking the state and its lock …");
   const { done, unfinished } = await removeLock();
   done.forEach(log);
   for (const urn of unfinished) log(`the killed run was creating ${urn}`);
+  await migrateState({ directory, stack, pulumi }, log);
   log("searching for resources that are missing in the state …");
   const { adopted, problems } = await adoptOrphans(pulumi, findNumber, { unfinished, log });
   for (const { urn, id, isReplaced } of adopted) {

@@ -33,6 +33,8 @@ export async function run(context: Invocation<Options>): Promise<number> {
     terminal.print(`removed the corrupt file ${file}`);
   return recover(
     {
+      directory: context.directory,
+      stack,
       pulumi,
       unlock: () => unlock(pulumi, url),
       findNumber: hetzner.findId,

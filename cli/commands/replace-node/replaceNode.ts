@@ -18,6 +18,7 @@ import { requireTalosctl } from "../../deploy/nodes/talosctlVersion";
 import type { DeployedNode } from "../../stack/cluster/fromState";
 import { extended } from "../../stack/context";
 import { namedVersions } from "../../stack/state/clusterVersions";
+import { migrateState } from "../../stack/state/migrateState";
 import { rejectedTokens } from "../../stack/vendors/rejectedToken";
 import { findOldEntries, withoutOldEntries } from "./discovery";
 import { hetznerRefusals } from "./hetzner";
@@ -129,6 +130,7 @@ export async function replaceNode(
   }
   const isOld = recorded === undefined || recorded === identity;
   const plan = isOld ? await confirmedPlan(context, node, options) : undefined;
+  await migrateState(context, context.progress.say, context.resources);
   if (recorded === undefined) await createRecord(context, node.name, identity);
   try {
     const entries = await findOldEntries(context, node, isOld);

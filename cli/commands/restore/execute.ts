@@ -16,6 +16,7 @@ import { ensureSnapshot, needsSnapshot } from "../../deploy/up/snapshot";
 import { writeCredentials } from "../../stack/cluster/credentials";
 import { extended } from "../../stack/context";
 import { unlock } from "../../stack/state/lock";
+import { migrateState } from "../../stack/state/migrateState";
 import { bucketContextOf } from "../../backups/recovery/context";
 import { momentOptionsOf, nodesOf, type RestoreRun } from "./context";
 import { blockedBy } from "./data/blocked";
@@ -83,6 +84,7 @@ async function prepareState(
     unlock(pulumi, await pulumi.backendUrl()),
   );
   done.forEach(run.progress.say);
+  await migrateState(run, progress.say);
   await forgetLost(pulumi, journal.lostResources);
   await recordDataDisks(run, journal.recovery.newDataDisks ?? []);
   await saveProgress(run);

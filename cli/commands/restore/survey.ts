@@ -1,5 +1,5 @@
 import { withKeptVersions } from "../../../config/deployed/apps/keptVersions";
-import { withDeployedDatabases } from "../../../config/deployed/state/databases";
+import { withDeployedDatabases } from "../../../migrations/state/databases";
 import type { Change } from "../../../config/problems/fix";
 import { type JsonObject, textAt } from "../../../config/base/json";
 import { isOwnMachine, majorityOf, topologyOf } from "../../../config/model/nodes/topology";

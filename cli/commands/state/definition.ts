@@ -92,6 +92,16 @@ export const stateCommands = [
     load: () => import("./restore"),
   }),
   defineCommand({
+    name: "state migrate",
+    summary: "bring the state to the form that this release expects, before a plain 'pulumi up'",
+    details:
+      "It first copies the state to `keys/migrated/`, and changes nothing in the cluster. It needs no stack file. `hybrid up` and the repairs do this themselves.",
+    stack: "optional",
+    needs: () => ({ tools: ["pulumi"], passphrase: "optional" }),
+    examples: ["hybrid state migrate --stack main"],
+    load: () => import("./migrate"),
+  }),
+  defineCommand({
     name: "state forget-home",
     summary: "let the next deployment drop an unreachable home, without a call to Proxmox",
     stack: true,

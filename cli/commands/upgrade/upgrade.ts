@@ -11,6 +11,7 @@ import { requireTalosctl } from "../../deploy/nodes/talosctlVersion";
 import type { Journal } from "../../deploy/nodes/upgradeJournal";
 import { type UpgradeStep, stepsTo, type UpgradeTarget } from "../../deploy/nodes/upgradeSteps";
 import { namedVersions } from "../../stack/state/clusterVersions";
+import { migrateState } from "../../stack/state/migrateState";
 import { describeTarget, earlierRunRefusals, changedSchematicRefusals } from "./earlierRun";
 import { execute } from "./execute";
 import { pullImages } from "./images";
@@ -137,6 +138,7 @@ export async function upgrade(
   try {
     // The earlier run may have been killed during `pulumi up`.
     if (!isNew && earlier.step?.part !== "talos") await unlockStack(context);
+    await migrateState(context, context.progress.say, context.resources);
     await execute(
       context,
       journal,

@@ -3,6 +3,7 @@ import { aboutApp } from "../../../config/deployed/apps/changes";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { valueAt } from "../../../config/base/values";
 import { features } from "../../../features";
+import { urnsOfUsedFeatures } from "../../../migrations/state/usedFeatures";
 import { isHarmless } from "./harmless";
 import { isRetained, type Plan, type PlannedResource } from "./plan";
 import { isVolume } from "./protectedTypes";
@@ -113,10 +114,9 @@ function withImpliedFeatures(
   );
   const providersOf = (change: EntryChange): readonly EntryChange[] => {
     if (change.isHarmless || implied.includes(change)) return [];
-    // In release 0.3.0, an application depends on all features.
     const used =
       featureKeyOf(change.resource) === undefined
-        ? change.deletions.map(({ urn }) => urn)
+        ? urnsOfUsedFeatures(change.deletions)
         : (resources.find(({ urn }) => urn === change.resource)?.before?.dependencies ?? []);
     return implied.filter(({ resource }) =>
       used.some((urn) => urn.includes(`${featureType(featureKeyOf(resource) ?? "")}$`)),

@@ -1,4 +1,4 @@
-import { isKeptNamespace } from "../../../config/deployed/apps/keptNamespace";
+import { isKeptNamespace } from "../../../migrations/state/keptNamespace";
 import { savedDirectoryMark } from "../../../config/model/cluster/claimBackups";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { valueAt } from "../../../config/base/values";

@@ -5,6 +5,7 @@ import { statedVolumesIn } from "../../../config/sections/policy";
 import { parseSection } from "../../../config/file/stackText";
 import { isRecord } from "../../../config/base/values";
 import { features } from "../../../features";
+import { dueChanges } from "../../../migrations/steps";
 import { dummySetting } from "../../../simulation/engine/dummyStack";
 import { groupBy } from "../../base/groupBy";
 import { maskedSecret, signatureKey } from "../../../config/base/pulumi/engineValues";
@@ -186,6 +187,17 @@ function plannedResource(steps: readonly [Step, ...Step[]]): PlannedResource {
   };
 }
 
+/** No deployment starts before the due migration steps have run. */
+function asMigrated(steps: readonly Step[]): readonly Step[] {
+  const changes = dueChanges(
+    steps.flatMap(({ urn, oldState }) => (oldState ? { urn, ...oldState } : [])),
+  );
+  return steps.map((step) => ({
+    ...step,
+    oldState: step.oldState && { ...step.oldState, ...changes.get(step.urn) },
+  }));
+}
+
 /**
  * Reads the output of `pulumi preview --json --show-sames`.
  *
@@ -206,7 +218,7 @@ export function readPlan(text: string): Plan {
   const { data } = result;
   rejectSecrets(text, data);
   rejectIncomplete(data);
-  const byUrn = groupBy(data.steps, ({ urn }) => urn);
+  const byUrn = groupBy(asMigrated(data.steps), ({ urn }) => urn);
   const [first] = data.steps;
   return {
     stack: first?.urn.split("::")[0]?.replace("urn:pulumi:", "") ?? "",

@@ -5,6 +5,7 @@ import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import type { RunFact } from "../../../config/base/pulumi/runFacts";
 import { nameOfUrn, typeOfUrn } from "../../../config/base/pulumi/urn";
 import { toStrings } from "../../../config/base/values";
+import { dueChanges } from "../../../migrations/steps";
 import { groupBy } from "../../base/groupBy";
 import { ownPack } from "../../stack/state/engineOutput";
 import { type VersionChange, versionChanges } from "./versionChanges";
@@ -232,6 +233,12 @@ export function readEvents(log: string, facts: readonly RunFact[] = []): Preview
   );
   const subjects = subjectsOf(steps, (urn) => groupOf(urn, siteOf, featureTitles));
   const [before, after] = [hostnamesAt(steps, "old"), hostnamesAt(steps, "new")];
+  // No deployment starts before the due migration steps have run.
+  const stored = steps.map((step) => ({
+    urn: textAt(step, "urn"),
+    retainOnDelete: valueAt(step, "old", "retainOnDelete") === true,
+  }));
+  const migrated = dueChanges(stored);
   const changes = steps.flatMap((step): readonly PreviewedChange[] => {
     const [urn = "", type = "", operation = ""] = ["urn", "type", "op"].map((key) =>
       textAt(step, key),
@@ -251,7 +258,9 @@ export function readEvents(log: string, facts: readonly RunFact[] = []): Preview
         name: lastPart(urn, ":"),
         kind: lastPart(type, ":"),
         properties: Object.keys(objectAt(step, "detailedDiff")),
-        isRetained: operation === "delete" && objectAt(step, "old")["retainOnDelete"] === true,
+        isRetained:
+          operation === "delete" &&
+          { ...objectAt(step, "old"), ...migrated.get(urn) }.retainOnDelete === true,
       },
     ];
   });

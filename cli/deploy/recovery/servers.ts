@@ -64,7 +64,7 @@ async function addressProblem(
 }
 
 /**
- * Completes the state of imported servers, also of those that an earlier release or the owner has imported.
+ * Completes the state of imported servers, also of those that another run or the owner has imported.
  *
  * @param steps of a preview after the import, in which the IDs of the addresses are known
  * @param imported URNs

@@ -1,4 +1,5 @@
 import type { RunOptions } from "../../../config/base/processes";
+import { migratesVariable } from "../../../migrations/steps";
 import { runChecks } from "../../health/checks/runChecks";
 import { lock } from "../../health/doctor/lock";
 import { writeCredentials } from "../../stack/cluster/credentials";
@@ -54,7 +55,7 @@ function explainFailure(
 }
 
 /**
- * Deploys without another preview, and does not repeat its warnings.
+ * Deploys without another preview, and does not repeat its warnings. The caller has migrated the state.
  *
  * @throws Error after a failure or an interruption, when the state is backed up
  */
@@ -73,6 +74,7 @@ export async function deploy(
   // A second interrupt would kill the engine.
   const watch = new DeploymentWatch(context, plan, () => interruption.aborted || interruptEngine());
   const options: RunOptions = {
+    env: { ...process.env, [migratesVariable]: "true" },
     onStart: (engine) => (interruptEngine = () => engine.kill("SIGINT")),
     onOutput: (text) => {
       watch.steps.read(text);

@@ -18,6 +18,7 @@ import { refuseSoldOutChanges } from "../nodes/newMachines";
 import { withEditedKeys } from "../preview/editedKeys";
 import { hasMachineSecrets } from "../recovery/machineSecrets";
 import { refuseDuringDestruction } from "../../stack/state/destruction";
+import { migrationNotes } from "../../stack/state/migrateState";
 import { validateMachineConfigs } from "../render/machineConfigs";
 import { checkCharts } from "./charts";
 import { checkRequirements, findingLines } from "./checks";
@@ -178,6 +179,7 @@ export async function prepare(
   if (!skipped.includes("charts")) {
     for (const warning of await checkCharts(context, plan)) progress.say(warning);
   }
+  for (const note of migrationNotes(previewed)) progress.say(note);
   for (const note of updateNotes(context, plan)) progress.say(note);
   for (const note of featureNotes(plan)) progress.say(note);
   const { pendingRevisions } = unrecorded;

@@ -7,6 +7,7 @@ import { readParsedStack } from "../../../config/file/stackFile";
 import { parseSection } from "../../../config/file/stackText";
 import { policyKey } from "../../../policies/engine/stackFileLine";
 import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
+import { migratesVariable } from "../../../migrations/steps";
 import { policyPack, runEngine } from "../../stack/state/runEngine";
 import type { Plan } from "../guard/plan";
 import { readPlan } from "../guard/readPlan";
@@ -70,6 +71,7 @@ async function runPreview(context: UpContext, folder: string): Promise<Preview> 
       env: {
         ...process.env,
         [factsVariable]: file("facts"),
+        [migratesVariable]: "true",
         PULUMI_DEBUG_COMMANDS: "true",
         PULUMI_ENABLE_STREAMING_JSON_PREVIEW: "false",
       },

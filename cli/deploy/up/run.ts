@@ -3,13 +3,14 @@ import type { UpContext } from "./context";
 import { deploy } from "./deploy";
 import { finish } from "./finish";
 import { formerVersions, waysBackText } from "./goBack";
-import { prepare } from "./prepare";
+import { prepare, type Prepared } from "./prepare";
 import { LeftoverError } from "./temporaryServers";
 import { updatesOf } from "./updateBackups";
 import { offerVerification } from "./verification";
 import type { Invocation } from "../../stack/command";
 import { extended } from "../../stack/context";
 import { labStack } from "../../stack/selectStack";
+import { migrateState } from "../../stack/state/migrateState";
 import { logFileOf } from "../../stack/state/runEngine";
 
 export type UpInvocation = Invocation<{
@@ -19,6 +20,17 @@ export type UpInvocation = Invocation<{
   readonly skipBackup: readonly string[];
   readonly verbose: boolean;
 }>;
+
+/** Also a run without a change migrates the state. */
+async function prepareAndMigrate(
+  context: UpContext,
+  skipped: readonly string[],
+): Promise<Prepared> {
+  const prepared = await prepare(context, skipped);
+  const { resources } = (await context.state.overview()).deployment;
+  await migrateState(context, context.progress.say, resources);
+  return prepared;
+}
 
 /** @param undo runs if the command ends before the deployment */
 export async function run(invocation: UpInvocation, undo?: () => void): Promise<number> {
@@ -35,7 +47,7 @@ export async function run(invocation: UpInvocation, undo?: () => void): Promise<
     skipsBackupOf: options.skipBackup,
     isSimulated: invocation.stack === labStack,
   });
-  const prepared = await prepare(context, options.skipCheck).catch(beforeDeployment);
+  const prepared = await prepareAndMigrate(context, options.skipCheck).catch(beforeDeployment);
   let code: number = exitCodes.failure;
   let isDeployed = false;
   try {

@@ -96,7 +96,7 @@ function fitOf({ directory, context }: Suspect, stack: string, found: readonly s
   return { rank: 1 + Number(isEqual) + 2 * Number(isNamedAfter), isProof };
 }
 
-/** For a cluster that an older release has deployed. @returns the doubt that remains */
+/** For a cluster without a mark: only a complete deployment of `hybridStack()` leaves one. @returns the doubt that remains */
 async function compareNodes(suspect: Suspect): Promise<Error | undefined> {
   const list = await ifReadable(suspect.connection, "/api/v1/nodes");
   const found = objectsAt(list, "items").map(nameOf);

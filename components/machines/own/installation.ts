@@ -4,6 +4,7 @@ import { type DiskSettings, diskName } from "../../../config/sections/machine";
 import { mountVolumes, volumesOf } from "../../../config/model/storage/partitions";
 import type { MachineNode } from "../../../config/model/nodes/topology";
 import { machineVolume, volumesGiBOf } from "../../../config/model/storage/volumeClasses";
+import { formerEraseCodes } from "../../../migrations/stackFile/eraseCodes";
 import { volumeDocuments } from "../../talos/volumes";
 import {
   codeOf,
@@ -340,10 +341,9 @@ export function planInstallation(node: MachineNode, hardware: Hardware): Install
   const kept = data ?? (hasTalos(system) ? system : undefined);
   const partition =
     kept && !roles.some(({ isLocked }) => isLocked) ? partitionOf(kept, volumesLabel) : undefined;
-  // Earlier releases wrote the code of the layout for each disk.
   const unconfirmed = roles.filter(
     ({ key, disk, code, isLocked }) =>
-      ![code, ...(isLocked ? [] : [layoutCode(disk)])].includes(machine[key]?.erase ?? ""),
+      ![code, ...formerEraseCodes(layoutCode(disk), isLocked)].includes(machine[key]?.erase ?? ""),
   );
   const { mainboard = mainboardOf(hardware) } = machine;
   const isLocked = unconfirmed.some((role) => role.isLocked);

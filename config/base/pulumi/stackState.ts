@@ -13,8 +13,8 @@ function qualifiedStackName(): string | undefined {
 }
 
 /**
- * A `StackReference` would copy all outputs into the state. It would also miss the resources of an earlier release,
- * and those that a partial destroy has left.
+ * A `StackReference` would copy all outputs into the state. It would also miss each resource that no output
+ * describes, such as those that a partial destroy has left.
  */
 async function readState(): Promise<JsonObject> {
   const stackName = qualifiedStackName();
@@ -39,14 +39,13 @@ const exported = ofRun(() => {
  */
 export const exportedResources = (): readonly JsonObject[] | undefined => exported().resources;
 
-/** The engine returns no options of resources, so this asks the CLI. If that fails, the result is empty. */
-const urnsWith = (option: "protect" | "retainOnDelete"): ReadonlySet<string> =>
+/**
+ * URNs of the protected resources in the state of this stack. The engine returns no options, so this asks the CLI. If
+ * that fails, the result is empty: the engine also enforces each protection itself.
+ */
+export const protectedUrns = (): ReadonlySet<string> =>
   new Set(
-    exportedResources()?.flatMap((resource) => (resource[option] ? [textAt(resource, "urn")] : [])),
+    exportedResources()?.flatMap((resource) =>
+      resource["protect"] ? [textAt(resource, "urn")] : [],
+    ),
   );
-
-/** URNs of the protected resources in the state of this stack. The engine also enforces each protection itself. */
-export const protectedUrns = (): ReadonlySet<string> => urnsWith("protect");
-
-/** URNs of the resources that are known to stay when the program no longer declares them. */
-export const retainedUrns = (): ReadonlySet<string> => urnsWith("retainOnDelete");

@@ -18,7 +18,7 @@ export interface KeyValues {
   readonly number: number;
   /** Undefined if this run creates it. */
   readonly seed: string | undefined;
-  /** The random value of an earlier release. */
+  /** From `keptSecretsIn`. It takes the place of number 1. */
   readonly kept: string | undefined;
   /** In the Secret of the state. */
   readonly stated: string | undefined;

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { featureListOf } from "../../model/apps/inCode";
 import { backupWarnings } from "./backupChanges";
-import { exposedKeyWarnings } from "../state/exposedKey";
+import { exposedKeyWarnings } from "../../../migrations/state/exposedKey";
 import { ConfigError } from "../../problems/configError";
 import { switchedOffNotes } from "../state/features";
 import type { JsonObject } from "../../base/json";

@@ -2,7 +2,8 @@ import { z } from "zod";
 import { resourcesSync } from "../../base/pulumi/cli";
 import { resourceType } from "../../base/pulumi/resourceTypes";
 import { isRecord, valueAt } from "../../base/values";
-import { newestTalos, previousTalos } from "../../base/versions";
+import { newestTalos } from "../../base/versions";
+import { assumedTalos } from "../../../migrations/state/assumedTalos";
 
 const versionsSchema = z.object({ talosVersion: z.string(), kubernetesVersion: z.string() });
 
@@ -17,14 +18,13 @@ export function deployedVersions(resources: unknown): ClusterVersions | undefine
   return versionsSchema.safeParse(valueAt(cluster, "inputs", "cluster")).data;
 }
 
-const assumedTalos =
-  `hybrid:cluster.talosVersion: is not set, and 'pulumi stack export' failed, so this run assumes ${previousTalos}. ` +
+const unknownTalos =
+  `hybrid:cluster.talosVersion: is not set, and 'pulumi stack export' failed, so this run assumes ${assumedTalos}. ` +
   `Fix: set the release that the nodes run, or ${newestTalos} for a new cluster`;
 
 /**
  * Adds the deployed versions to a section `cluster` that lacks them, so that a new default changes no
- * cluster. The engine returns the state only asynchronously, so this asks the CLI. If that fails, Talos is the
- * default with which earlier releases deployed such a stack, and the version guard of the nodes rejects any change.
+ * cluster. The engine returns the state only asynchronously, so this asks the CLI. If that fails, it assumes a Talos.
  *
  * @param stack `<organization>/<project>/<stack>`
  */
@@ -37,6 +37,6 @@ export function withDeployedVersions(
   if (!isRecord(cluster) || versionKeys.every((key) => key in cluster)) return cluster;
   const resources = readState();
   if (resources !== undefined) return { ...deployedVersions(resources), ...cluster };
-  if (!("talosVersion" in cluster)) onUnknownTalos(assumedTalos);
-  return { talosVersion: previousTalos, ...cluster };
+  if (!("talosVersion" in cluster)) onUnknownTalos(unknownTalos);
+  return { talosVersion: assumedTalos, ...cluster };
 }

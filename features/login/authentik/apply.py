@@ -54,7 +54,7 @@ def rotate_first_password(user):
     given = user["attributes"].get("hybrid-bootstrap")
     if given == digest:
         return
-    # Up to 0.6.0 there was no record and no second signing key. The update alone changes no password.
+    # An account without a record, under the first signing key, still has the password that Authentik read.
     if given or key != FIRST_KEY:
         replace_password(user, first_password)
         delete_factors(user)

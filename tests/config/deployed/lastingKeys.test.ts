@@ -1,7 +1,7 @@
 import { bcrypt } from "../../../config/base/secrets/bcrypt";
 import { changedKeyProblems, type KeyValues } from "../../../config/deployed/changes/changedKeys";
 import { deriveText } from "../../../config/base/secrets/derive";
-import { keptSecretsIn } from "../../../config/deployed/state/keptSecrets";
+import { keptSecretsIn } from "../../../migrations/state/keptSecrets";
 import { parseState } from "../../../config/base/pulumi/state";
 import { recordedText } from "../../support/recordedState";
 

@@ -1,5 +1,5 @@
 import { readsSecretsLabel } from "../../../../components/secrets/serviceSecret";
-import { isKeptNamespace } from "../../../../config/deployed/apps/keptNamespace";
+import { isKeptNamespace } from "../../../../migrations/state/keptNamespace";
 import { dnsLabel } from "../../../../config/sections/values/formats";
 import type { Namespace } from "../../../../config/base/kubernetes/kinds/builtIn";
 import type { KubernetesObject } from "../../../../config/base/kubernetes/kinds/live";

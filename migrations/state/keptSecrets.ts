@@ -1,6 +1,6 @@
-import { type JsonObject, textAt } from "../../base/json";
-import { resourceType } from "../../base/pulumi/resourceTypes";
-import { nameOfUrn } from "../../base/pulumi/urn";
+import { type JsonObject, textAt } from "../../config/base/json";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { nameOfUrn } from "../../config/base/pulumi/urn";
 
 /** A random password of release 0.3.0 or earlier on which data can depend. It takes the place of key number 1. */
 export interface KeptSecret {
@@ -43,3 +43,17 @@ export function keptSecretsIn(
       .map((urn) => [nameOfUrn(urn), { urn, value: textAt(resources[urn], "outputs", "result") }]),
   );
 }
+
+/**
+ * The variables of an application that still have a random password of their own. Its output `generatedSecrets` lacks them.
+ *
+ * @param resources type and outputs of each resource of a state, by URN
+ * @param app the resource name of its App
+ */
+export const randomVariablesOf = (resources: JsonObject, app: string): readonly string[] =>
+  Object.keys(resources)
+    .filter((urn) => urn.includes(`${resourceType.app}$${passwordType}::`))
+    .flatMap((urn) => {
+      const [, owner, variable = ""] = /^(.*)-(\w+)$/.exec(nameOfUrn(urn)) ?? [];
+      return owner === app ? [variable] : [];
+    });

@@ -1,16 +1,23 @@
-import { appSchema } from "../../sections/app";
-import { cleanForm } from "../../sections/values/cleanForm";
-import { editFix } from "../../problems/fix";
-import { type JsonObject, textAt, valueAt } from "../../base/json";
-import { entryOf, factsOf } from "../../model/apps/readyMadeSettings";
-import type { Problem } from "../../problems/problem";
-import type { ReadState } from "../../base/pulumi/cli";
-import { isRecord } from "../../base/values";
+import type { ReadyMade } from "../../catalog/apps/entry";
+import { gitea } from "../../catalog/apps/gitea";
+import { appSchema } from "../../config/sections/app";
+import { cleanForm } from "../../config/sections/values/cleanForm";
+import { editFix } from "../../config/problems/fix";
+import { type JsonObject, textAt, valueAt } from "../../config/base/json";
+import { entryOf, factsOf } from "../../config/model/apps/readyMadeSettings";
+import type { Problem } from "../../config/problems/problem";
+import type { ReadState } from "../../config/base/pulumi/cli";
+import { isRecord } from "../../config/base/values";
 
 /*
- * `use: gitea` once meant SQLite, and now means PostgreSQL. Only the state tells an existing application from a new
+ * `use: gitea` once meant SQLite, and now means PostgreSQL. No step writes `database: false`, because CI would
+ * discard the edit of the stack file. Only the state tells an existing application from a new
  * one: the component of one with a database has the input `database`.
  */
+
+/** Whether a release deployed this ready-made application without the database that it has now. */
+export const wasReleasedWithoutDatabase = (entry: ReadyMade | undefined): boolean =>
+  entry === gitea;
 
 type Sections = Readonly<Record<string, unknown>>;
 
@@ -33,7 +40,8 @@ const undecidedApps = (sections: Sections) =>
       return [];
     const app = cleanForm(appSchema, written) as { readonly use: string; readonly name?: string };
     const entry = entryOf(app);
-    if (!entry?.wasReleasedWithoutDatabase || entry.hasOwnDatabase?.(factsOf(app, {}))) return [];
+    if (entry === undefined || !wasReleasedWithoutDatabase(entry)) return [];
+    if (entry.hasOwnDatabase?.(factsOf(app, {}))) return [];
     return [{ index, title: entry.title, name: app.name ?? app.use }];
   });
 

@@ -1,7 +1,7 @@
-import { type JsonObject, textAt } from "../../base/json";
+import { type JsonObject, textAt } from "../../config/base/json";
 
 /**
- * Warns in the run that takes the key of the bucket out of the namespaces of applications.
+ * Up to 0.3.0, the namespace of each application had the key of the bucket. Warns in the run that takes it out.
  *
  * @param resources type and outputs of each resource of the state, by URN
  */

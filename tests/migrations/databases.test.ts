@@ -1,10 +1,10 @@
-import { notesWithoutState, withDeployedDatabases } from "../../../config/deployed/state/databases";
-import type { ReadState } from "../../../config/base/pulumi/cli";
-import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/base/json";
-import { features } from "../../../features";
-import { recordStack } from "../../support/featureExamples";
-import { recordedText } from "../../support/recordedState";
-import { settingsInput } from "../../support/settings";
+import { notesWithoutState, withDeployedDatabases } from "../../migrations/state/databases";
+import type { ReadState } from "../../config/base/pulumi/cli";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../config/base/json";
+import { features } from "../../features";
+import { recordStack } from "../support/featureExamples";
+import { recordedText } from "../support/recordedState";
+import { settingsInput } from "../support/settings";
 
 const released = objectsAt(
   JSON.parse(recordedText("f4e3235", "state.json")) as Json,
