@@ -90,11 +90,14 @@ function expectSameVersions(steps: readonly Step[]): void {
   const [before, after] = [step?.old, step?.new].map((side) =>
     versionKeys.map((key) => textAt(side?.inputs, "cluster", key)),
   );
-  expect(before).toEqual([expect.stringMatching(/^v1\.13\./), expect.stringMatching(/^v1\.36\./)]);
+  expect(before).toEqual([
+    expect.stringMatching(/^v1\.1[34]\./),
+    expect.stringMatching(/^v1\.36\./),
+  ]);
   expect(after).toEqual(before);
 }
 
-const since060: readonly string[] = ["fe4f3618", "50898b88"];
+const since060: readonly string[] = ["fe4f3618", "50898b88", "09aa349a"];
 const since050: readonly string[] = ["b0135dea", ...since060];
 
 /** As after an owner has merged `Pulumi.prod.yaml`, which names no Talos any more. */
@@ -120,16 +123,18 @@ describe.each(recordedReleases)("a cluster that %s deployed, with no talosVersio
     expect(losses(steps)).toEqual([]);
   });
 
-  it("stays an older cluster, in which admission only warns in default", () => {
-    const auth = preview.steps.find(({ type }) => type === resourceType.persistentAuth);
-    expect(Object.keys(auth?.new?.inputs ?? {})).toEqual(["talosVersion"]);
-    const hasAdmission = preview.steps.some(({ urn }) => urn.includes(":feature:admission::"));
-    const warns = preview.steps.some(({ urn }) => /:feature:admission\$.*-warn$/.test(urn));
-    expect([warns, preview.stdout.includes("reservedNamespaces: enforce")]).toEqual([
-      hasAdmission,
-      hasAdmission,
-    ]);
-  });
+  if (release !== "09aa349a") {
+    it("stays an older cluster, in which admission only warns in default", () => {
+      const auth = preview.steps.find(({ type }) => type === resourceType.persistentAuth);
+      expect(Object.keys(auth?.new?.inputs ?? {})).toEqual(["talosVersion"]);
+      const hasAdmission = preview.steps.some(({ urn }) => urn.includes(":feature:admission::"));
+      const warns = preview.steps.some(({ urn }) => /:feature:admission\$.*-warn$/.test(urn));
+      expect([warns, preview.stdout.includes("reservedNamespaces: enforce")]).toEqual([
+        hasAdmission,
+        hasAdmission,
+      ]);
+    });
+  }
 
   it("keeps the versions of Talos and Kubernetes", () => {
     expectSameVersions(preview.steps);
