@@ -10,9 +10,10 @@ export const releaseCommits = {
   "0.5.0": "b0135dea",
   "0.6.0": "fe4f3618",
   "0.7.0": "50898b88",
+  "0.8.0": "09aa349a",
 } as const;
 
-export const lastRelease = "0.7.0";
+export const lastRelease = "0.8.0";
 
 /** The commit of the last release. */
 export const releaseCommit: string = releaseCommits[lastRelease];

@@ -18,7 +18,7 @@ import { readyPodsDuring } from "../grounds/cluster/readyPods";
 import { converge, disagreements, vendorObjects } from "../grounds/cluster/convergence";
 import { checkEnd, requireEnd } from "../harness/hybrid";
 import { type Owner, stack } from "../harness/owner";
-import { withRelease } from "../grounds/cluster/release";
+import { plainUp, withRelease } from "../grounds/cluster/release";
 import { newStateBackups } from "../grounds/cluster/stateBackups";
 import { appsIn } from "../../config/model/apps/resolved";
 
@@ -127,16 +127,39 @@ const deployedBy = (
 ): Promise<Cluster> =>
   withRelease(stage, commit, (sources) => stage.cluster(stackFileOf(sources), ["--cwd", sources]));
 
-/** Runs `hybrid up` on the cluster of a release, twice. */
-async function update(context: DrillContext, cluster: Cluster): Promise<void> {
+/** How an owner deploys the new release. */
+interface Way {
+  readonly command: string;
+  readonly deploy: (context: DrillContext, owner: Owner) => Promise<void>;
+}
+
+const byHybrid: Way = {
+  command: "hybrid up",
+  deploy: async (context, owner) => {
+    const { adopted } = context.stage.lab;
+    const stateBackups = newStateBackups(owner);
+    // Simulated pods have no data to back up. The drill `release-data` has real ones.
+    const skipped = (adopted ? appsIn(adopted) : []).map(({ name }) => `--skip-backup=${name}`);
+    const end = await owner.hybrid(["up", "--yes", ...skipped]);
+    context.measure("its output", `\n${end.output}`);
+    requireEnd(context, end, 0, "Plan guard: accepted", `${stack}: deployed`, ": healthy");
+    context.check("state backups", stateBackups().length, 1);
+  },
+};
+
+/** No command of `hybrid` precedes it, so the state must need no migration. */
+const byPulumi: Way = {
+  command: "pulumi up",
+  deploy: async (context, owner) => {
+    requireEnd(context, await owner.shell(plainUp, {}), 0, "hybrid-cluster@");
+  },
+};
+
+/** Updates the cluster of a release. Afterwards, `hybrid up` must find nothing to change. */
+async function update(context: DrillContext, cluster: Cluster, way: Way): Promise<void> {
   const { stage } = context;
   const { lab } = stage;
   const owner = await stage.owner();
-  const stateBackups = newStateBackups(owner);
-  // Simulated pods have no data to back up. The drill `release-data` has real ones.
-  const skipped = (lab.adopted ? appsIn(lab.adopted) : []).map(
-    ({ name }) => `--skip-backup=${name}`,
-  );
   const [objects, machines] = [await keptObjects(cluster.client()), vendorObjects(lab)];
   const backups = await volumeBackups(cluster.client());
   const boots = (): unknown => [
@@ -146,9 +169,7 @@ async function update(context: DrillContext, cluster: Cluster): Promise<void> {
   const booted = boots();
   const api = Connection.fromKubeconfig(cluster.adminKubeconfig());
   const counts = await readyPodsDuring(api, dnsNamespace, pdnsLabels("server"), async () => {
-    const end = await owner.hybrid(["up", "--yes", ...skipped]);
-    context.measure("its output", `\n${end.output}`);
-    requireEnd(context, end, 0, "Plan guard: accepted", `${stack}: deployed`, ": healthy");
+    await way.deploy(context, owner);
     await stage.cluster();
   }).finally(() => {
     api.close();
@@ -164,12 +185,11 @@ async function update(context: DrillContext, cluster: Cluster): Promise<void> {
   await checkVolumeBackups(context, cluster.client(), backups);
   context.check("servers, VMs and addresses", vendorObjects(lab), machines);
   context.check("the state matches the vendors", await disagreements(lab), []);
-  context.check("state backups", stateBackups().length, 1);
   checkEnd(context, await owner.hybrid(["up"]), 0, `${stack}: no changes`);
 }
 
 const updateCompleteExample =
-  (commit: string, name: string, prepare?: (owner: Owner) => void) =>
+  (commit: string, name: string, way = byHybrid, prepare?: (owner: Owner) => void) =>
   async (context: DrillContext): Promise<void> => {
     const { stage } = context;
     const cluster = await context.step(`${commit} deploys its complete example '${name}'`, () =>
@@ -178,7 +198,7 @@ const updateCompleteExample =
       ),
     );
     prepare?.(await stage.owner());
-    await context.step("'hybrid up' updates it", () => update(context, cluster));
+    await context.step(`'${way.command}' updates it`, () => update(context, cluster, way));
   };
 
 /** The objects of 0.2.0 have other field managers. */
@@ -207,7 +227,7 @@ async function updateAndChangeApps(context: DrillContext): Promise<void> {
   const volumes = { "/data": 1 };
   await context.step("'hybrid up' updates it, and adds a first volume", async () => {
     lab.configure(withApps(stackFile, { command, volumes }));
-    await update(context, cluster);
+    await update(context, cluster, byHybrid);
     context.check("the strategy", valueAt(await api(), "strategy"), { type: "Recreate" });
   });
   await context.step("a field that the release has set is removed", async () => {
@@ -235,10 +255,23 @@ export const releases: readonly Declaration[] = [
     run: updateCompleteExample(releaseCommit, "hybrid"),
   },
   {
+    name: "release-pulumi",
+    description: "plain 'pulumi up' updates a cluster of the last release in the same way",
+    tools: ownerTools,
+    run: updateCompleteExample(releaseCommit, "hybrid", byPulumi),
+  },
+  {
     name: "release-home",
     description: "three VMs of the last release are updated without a replacement or a reboot",
     tools: [...ownerTools, "gatekeeper"],
-    run: updateCompleteExample(releaseCommit, "home", useChartOfModule),
+    run: updateCompleteExample(releaseCommit, "home", byHybrid, useChartOfModule),
+  },
+  {
+    name: "release-0-7",
+    description: "a cluster of 0.7.0 is updated in the same way",
+    dueAfter: oldReleaseSubject,
+    tools: ownerTools,
+    run: updateCompleteExample(releaseCommits["0.7.0"], "hybrid"),
   },
   {
     name: "release-0-6",

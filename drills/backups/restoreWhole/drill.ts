@@ -47,8 +47,11 @@ export default [
   programDrill({
     name: "release-data",
     description:
-      "the last release deploys and backs up; 'hybrid up' keeps its files, and its backups and its sheet restore them",
+      "the last release deploys and backs up; 'hybrid up' and plain 'pulumi up' keep its files, and its backups and its sheet restore them",
     tools: backupTools,
-    programs: ["drills/backups/restoreWhole/main.ts --update"],
+    programs: [
+      "drills/backups/restoreWhole/main.ts --update",
+      "drills/backups/restoreWhole/main.ts --update --pulumi",
+    ],
   }),
 ];

@@ -11,11 +11,11 @@ import { Line } from "./line";
 import { machineDrills } from "./machine";
 import { HomeNode } from "./node";
 import { twoMachineDrills } from "./twoMachines";
-import { updateDrills } from "./update";
+import { byHybrid, byPulumi, updateDrills } from "./update";
 import { RealVault, vaultPrerequisites } from "./vault";
 
 /*
- * `[SEED=<n>] node start.js drills/backups/restoreWhole/main.ts [--machine | --two-machines | --update] [--only <part of a name>] [--logs <directory>]`: the drill of
+ * `[SEED=<n>] node start.js drills/backups/restoreWhole/main.ts [--machine | --two-machines | --update [--pulumi]] [--only <part of a name>] [--logs <directory>]`: the drill of
  * `hybrid restore` with data, on one VM, on one or two existing machines, or after the update from the last release.
  * Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
  */
@@ -39,7 +39,8 @@ runInside(
       let drills = drillsOn;
       if (hasShares) drills = twoMachineDrills;
       else if (has("--machine")) drills = machineDrills;
-      else if (has("--update")) drills = updateDrills;
+      else if (has("--update"))
+        drills = (ground) => updateDrills(ground, has("--pulumi") ? byPulumi : byHybrid);
       code = await runDrills(stage, drills({ ...estate, node, line }));
       keepLogs("/run");
     });

@@ -2,7 +2,7 @@ import { rmSync } from "node:fs";
 import path from "node:path";
 import { root } from "../../../config/base/root";
 import { up } from "../../grounds/cluster/home";
-import { withRelease } from "../../grounds/cluster/release";
+import { plainUp, withRelease } from "../../grounds/cluster/release";
 import type { Drill } from "../../harness/drill";
 import { requireEnd } from "../../harness/hybrid";
 import { type Owner, stack } from "../../harness/owner";
@@ -11,21 +11,22 @@ import { apps, deployAndBackUp, folderOf, type Ground, LostHome, withData } from
 
 const healthy = `Cluster ${stack}: healthy`;
 
-async function update(home: LostHome, owner: Owner): Promise<void> {
-  const { context, bucket } = home.ground;
-  const volumes = (): Promise<unknown> => Promise.all(withData.map((one) => home.volumeOf(one)));
-  const [before, earlier] = [await volumes(), await bucket.keys("")];
-  owner.install(root);
+/** How an owner deploys the new release. */
+interface Way {
+  readonly command: string;
+  readonly deploy: (ground: Ground, owner: Owner) => Promise<void>;
+}
+
+/** A new version of the wiki makes the command back it up first. */
+async function deployWithNewWiki({ context, bucket }: Ground, owner: Owner): Promise<void> {
+  const earlier = await bucket.keys("");
   owner.edit((file) => {
     file.setIn(["config", "hybrid:apps", apps.indexOf("wiki"), "image"], "ghcr.io/me/wiki:2.0.0");
   });
   const end = await owner.hybrid(up(true));
   context.measure("its output", `\n${end.output}`);
   requireEnd(context, end, 0, "Backed up before the new version", `${stack}: deployed`, healthy);
-  context.check("the volumes", await volumes(), before);
-  await home.checkFiles(apps);
-  const now = await bucket.keys("");
-  const added = now.filter((key) => !earlier.includes(key));
+  const added = (await bucket.keys("")).filter((key) => !earlier.includes(key));
   context.check(
     "new backups of the wiki, and of the state",
     [`${folderOf("wiki")}snapshots/`, `${stack}/state/`].map(
@@ -33,6 +34,28 @@ async function update(home: LostHome, owner: Owner): Promise<void> {
     ),
     [true, true],
   );
+}
+
+/** No command of `hybrid` precedes it, so the state must need no migration. */
+async function deployWithPulumi({ context }: Ground, owner: Owner): Promise<void> {
+  const PULUMI_CONFIG_PASSPHRASE_FILE = path.join(owner.project, "keys", `${stack}.passphrase`);
+  const end = await owner.shell(plainUp, { PULUMI_CONFIG_PASSPHRASE_FILE });
+  context.measure("its output", `\n${end.output}`);
+  requireEnd(context, end, 0, "hybrid-cluster@");
+}
+
+export const byHybrid: Way = { command: "hybrid up", deploy: deployWithNewWiki };
+export const byPulumi: Way = { command: "pulumi up", deploy: deployWithPulumi };
+
+async function update(home: LostHome, owner: Owner, way: Way): Promise<void> {
+  const { context, bucket } = home.ground;
+  const volumes = (): Promise<unknown> => Promise.all(withData.map((one) => home.volumeOf(one)));
+  const [before, earlier] = [await volumes(), await bucket.keys("")];
+  owner.install(root);
+  await way.deploy(home.ground, owner);
+  context.check("the volumes", await volumes(), before);
+  await home.checkFiles(apps);
+  const now = await bucket.keys("");
   context.check(
     "backups of the release that are gone",
     earlier.filter((key) => !now.includes(key)),
@@ -41,10 +64,10 @@ async function update(home: LostHome, owner: Owner): Promise<void> {
   requireEnd(context, await owner.hybrid(["up"]), 0, `${stack}: no changes`, healthy);
 }
 
-export const updateDrills = (shared: Ground): readonly Drill[] => [
+export const updateDrills = (shared: Ground, way: Way): readonly Drill[] => [
   {
     name: "update",
-    description: "a cluster of the last release keeps its files and its backups in 'hybrid up'",
+    description: `a cluster of the last release keeps its files and its backups in '${way.command}'`,
     run: async (context) => {
       const ground = { ...shared, context };
       const owner = ground.newLaptop();
@@ -53,9 +76,7 @@ export const updateDrills = (shared: Ground): readonly Drill[] => [
         return deployAndBackUp(ground, owner);
       });
       const home = new LostHome(ground, saved);
-      await context.step("the current 'hybrid up', with a new version of the wiki", () =>
-        update(home, owner),
-      );
+      await context.step(`'${way.command}' with the current code`, () => update(home, owner, way));
       await context.step("'hybrid app restore' with a backup of the release", async () => {
         rmSync(path.join(await home.volumeOf("notes"), "private"), { recursive: true });
         requireEnd(context, await owner.hybrid(["app", "restore", "notes", "--replace"]), 0);

@@ -9,8 +9,12 @@ import { isOlder } from "../../../config/base/versions";
 import { addSnapshot } from "../../../simulation/hetzner/catalogue";
 import { HetznerCloud } from "../../../simulation/hetzner/cloud";
 import { changeSetting } from "../../../simulation/settings";
+import { stack } from "../../harness/owner";
 import { checkOutRelease, releaseCommits } from "../../harness/releaseSources";
 import type { Stage } from "./stage";
+
+/** The manual's command for a deployment with plain Pulumi, without its question. */
+export const plainUp = `pulumi up --stack ${stack} --policy-pack policies --yes --non-interactive`;
 
 /** Runs work with the sources of a release, and with a Talos plugin that can deploy them. */
 export async function withRelease<T>(

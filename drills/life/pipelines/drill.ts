@@ -11,7 +11,7 @@ import { dummySetting } from "../../../simulation/engine/dummyStack";
 import { type Declaration, ownerTools } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
 import { prepareForLab } from "../../harness/owner";
-import { checkOutRelease, releaseCommits } from "../../harness/releaseSources";
+import { checkOutRelease, lastRelease, releaseCommit } from "../../harness/releaseSources";
 import type { Finished } from "../../../lab/lab";
 import { writeFiles } from "../../harness/npmUser";
 import { githubSteps, gitlabSteps, pipelinesDirectory, type Variables } from "./jobs";
@@ -99,11 +99,7 @@ async function jobs(context: DrillContext, api: string, notes: readonly string[]
         true,
       );
       context.check("new state backups", backups() - before, newBackups);
-      context.check(
-        secretAtInstall,
-        result.output.includes(secretAtInstall),
-        name.startsWith("0.5.0"),
-      );
+      context.check(secretAtInstall, result.output.includes(secretAtInstall), false);
     });
 
   const push = (edited: string, files?: Variables): Promise<void> => {
@@ -177,18 +173,28 @@ async function jobs(context: DrillContext, api: string, notes: readonly string[]
   );
 
   await push(changed.replace("www.", "blog."));
-  checkOutRelease(root, runner.at("release"), releaseCommits["0.5.0"]);
+  checkOutRelease(root, runner.at("release"), releaseCommit);
   const released = (name: string, event: string) =>
     runner.run(
-      githubSteps(runner.at("release", "docs", "ci", `github-${name}.yml`), event, contexts),
+      githubSteps(
+        runner.at("release", "docs", "pulumi", "ci", `github-${name}.yml`),
+        event,
+        contexts,
+      ),
     );
   await job(
-    "0.5.0: online preview",
+    `${lastRelease}: online preview`,
     () => released("online", "pull_request"),
     0,
     /^gh pr comment 7 .*\n./m,
   );
-  await job("0.5.0: a push deploys", () => released("state-backup", "push"), 0, /\d+ updated/, 1);
+  await job(
+    `${lastRelease}: a push deploys`,
+    () => released("state-backup", "push"),
+    0,
+    /main: deployed/,
+    1,
+  );
 
   await push(changed.replace(/serverType: \w+/, "serverType: none"));
   await job(
