@@ -1,12 +1,8 @@
-import {
-  type CopyMark,
-  copyMarkOf,
-  copyPodName,
-  unfinishedJob,
-} from "../../config/deployed/apps/copyMark";
+import { type CopyMark, copyMarkOf, unfinishedJob } from "../../config/deployed/apps/copyMark";
 import { restoringAnnotation } from "../../config/model/apps/stopped";
 import { FixableError } from "../../config/base/fixableError";
 import type { CronJob, Deployment, Pod } from "../../config/base/kubernetes/kinds/builtIn";
+import { unmarkedCopyPod } from "../../migrations/operations/unmarkedCopy";
 import type { Call, Connection } from "../kubernetes/connection";
 import { findObject, writeOnce } from "../kubernetes/lostRequests";
 import { fieldManager } from "../kubernetes/objectAnnotations";
@@ -37,7 +33,7 @@ async function rejectUnfinishedCopy(
 ): Promise<void> {
   const pod: Pod | undefined = await findObject(
     api,
-    `/api/v1/namespaces/${app}/pods/${copyPodName}`,
+    `/api/v1/namespaces/${app}/pods/${unmarkedCopyPod}`,
   );
   const mark = copyMarkOf(workload, pod ? [pod] : []);
   if (mark) throw unfinished(app, mark);

@@ -8,6 +8,7 @@ import { keyId, keyNumberOf } from "../../config/sections/keyNumbers";
 import { isSeed } from "../../config/deployed/state/seed";
 import type { Problem } from "../../config/problems/problem";
 import type { Settings } from "../../config/sections/settings";
+import { mayReturnToKey } from "../../migrations/backups/rotatedKey";
 import { statedValues } from "../keys/storedValues";
 import { bucketFolder } from "../uploads/bucketUpload";
 import { repositoryKey } from "./key";
@@ -17,8 +18,8 @@ import { platformSecret } from "./names";
 const laterNumbers = 20;
 
 /**
- * Another key opens none of the existing repositories, so it needs another folder. A lower number is only a warning:
- * it is the way back from a rotation that 0.4.0 accepted.
+ * Another key opens none of the existing repositories, so it needs another folder. A change that can be the way back
+ * to their key is only a warning.
  *
  * @param resources type and outputs of each resource of the state, by URN
  */
@@ -55,7 +56,7 @@ export function repositoryKeyProblems(
       ...textFix(
         `also set ${prefix} to a new folder, or set '${id}: ${deployed}' in hybrid:keyNumbers`,
       ),
-      ...(wanted < deployed && { isWarning: true }),
+      ...(mayReturnToKey(deployed, wanted) && { isWarning: true }),
     },
   ];
 }

@@ -11,13 +11,11 @@ export const clientSecret = {
   password: "password",
 } as const;
 
-/** The Secret beside the servers. It also has the keys of `bucketSecretKeys`. */
+/** The Secret beside the servers. It also has the keys of `bucketSecretKeys` and `oldPasswordData`. */
 export const platformSecret = {
   name: "backup",
   /** All logins and passwords of repositories follow from it. */
   key: "key",
-  /** Decrypts the repositories of 0.2.0 and 0.3.0. */
-  oldPassword: "old-password",
 } as const;
 
 /** The ConfigMap for the logins of names that the program does not know: an `htpasswdLine` by name. */

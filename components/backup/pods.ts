@@ -4,13 +4,13 @@ import { images } from "../../catalog/images";
 import { resourcesOf } from "../../catalog/values";
 import { maintenanceCron, repositoriesFolder, serverPort } from "../../config/model/backups/server";
 import { bytesPerSecond } from "../../config/sections/values/uploadLimit";
-import type { BucketSettings } from "../../config/sections/bucket";
 import { nonRootPod } from "../../config/base/kubernetes/containerSecurity";
 import { secretVariable } from "../../config/base/kubernetes/secretVariable";
 import { placementOf } from "../../config/model/nodes/placement";
 import { isUntainted } from "../../config/model/nodes/topology";
 import type { Settings, Site } from "../../config/sections/settings";
 import { siteLabelKey } from "../../config/base/kubernetes/siteLabel";
+import { oldPasswordVariables } from "../../migrations/backups/oldRepositories";
 import {
   bucketEnvironment,
   bucketFolder,
@@ -23,7 +23,7 @@ import { unprivileged } from "../workloads/unprivileged";
 import { serverLabelsAt } from "./client";
 import { keyVariable } from "./credentials";
 import { admittedConfigMap, loginsSecret, platformSecret } from "./names";
-import { faultsFile, maintenanceScript, oldPasswordVariable, toolDirectory } from "./scripts";
+import { faultsFile, maintenanceScript, toolDirectory } from "./scripts";
 
 export type VolumeBucket = NonNullable<Settings["appBackups"]>;
 type Nodes = Partial<Pick<Settings, "nodes" | "cluster" | "sites">>;
@@ -127,9 +127,6 @@ export function nodesOfMaintenance(sites: readonly Site[], settings: Nodes) {
   return { affinity: { nodeAffinity } };
 }
 
-/** Only a written `hybrid:appBackups` can have repositories of 0.2.0 and 0.3.0. */
-export const hasOldRepositories = ({ isFilled }: BucketSettings): boolean => isFilled !== true;
-
 /** Verifies and expires the backups of all repositories. */
 export function maintenanceJob(
   sites: readonly Site[],
@@ -172,9 +169,7 @@ export function maintenanceJob(
           fromSecret("AWS_ACCESS_KEY_ID", bucketSecretKeys.accessKeyId),
           fromSecret("AWS_SECRET_ACCESS_KEY", bucketSecretKeys.secretKey),
           keyVariable,
-          ...(hasOldRepositories(bucket)
-            ? [fromSecret(oldPasswordVariable, platformSecret.oldPassword)]
-            : []),
+          ...oldPasswordVariables(bucket, platformSecret.name),
         ],
         terminationMessagePath: faultsFile,
         ...common,

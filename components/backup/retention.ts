@@ -1,14 +1,14 @@
 import { failedRun, snapshotTags } from "./series";
+import { diskOfUntagged } from "../../migrations/backups/untaggedSnapshots";
 
 /**
  * A program of jq that prints the ids of expired snapshots. Its input is `{own, old}`: the snapshots of a repository,
- * and of the one that 0.3.0 wrote for the same name, each with `stored`, the time of its upload. `$days` is the retention.
+ * and those that `use_old_repository` opens for it, each with `stored`, the time of its upload. `$days` is the retention.
  * Each line is `own <id>` or `old <id>`.
  *
  * A snapshot expires once each of its disks has a successor: a later snapshot of that disk, with the same host and
- * paths, that was uploaded `$days` before the newest backup. Snapshots of 0.4.0 and earlier have no tags for disks, so
- * they succeed only each other. A client chooses all of a snapshot but the time of its upload. So no snapshot that a
- * client adds removes another within `$days`.
+ * paths, that was uploaded `$days` before the newest backup. A client chooses all of a snapshot but the time of its
+ * upload. So no snapshot that a client adds removes another within `$days`.
  *
  * These snapshots succeed none: that of a failed run, a repaired one, one that was dated after its upload, and one of
  * a host `before-…`, which undoes a restore and takes a successor of any host. The record of a failed run outlasts the
@@ -26,7 +26,7 @@ def names($host): .paths as $paths | .disks[] | [$host, $paths, .] | tojson;
   | (.hostname // "" | startswith("before-")) as $undoes | [tags("${snapshotTags.run}")][0] as $run
   | {$repository, id, paths, original, $stored, $run, time: ([$dated, $stored] | min),
      host: (if $undoes then null else .hostname // "" end), isRecord: ($run != null and .hostname == "${failedRun}"),
-     disks: [$run != null, tags("${snapshotTags.disk}")],
+     disks: [${diskOfUntagged}, tags("${snapshotTags.disk}")],
      counts: ($dated <= $stored + 3600 and ($undoes or any(.tags[]?; IN("repaired", $failed[])) | not))}] as $all
 | ([$all[] | select(.counts and .repository == "own") | .time] | max // empty | . - $days * 86400) as $limit
 | (reduce ($all[] | select(.counts and .stored <= $limit) | {name: names(.host, null), time, stored}) as $one ({};

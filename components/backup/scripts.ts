@@ -1,9 +1,11 @@
 import {
+  notOursCodes,
   repositoriesFolder,
   verifiedFolder,
   verifyRunsOf,
 } from "../../config/model/backups/server";
 import { scriptFile } from "../../config/base/kubernetes/scriptFile";
+import { oldRepositoryFunctions } from "../../migrations/backups/oldRepositories";
 import { bucketGuard } from "./bucketFaults";
 import { credentialFunctions } from "./credentials";
 import { expiredSnapshots } from "./retention";
@@ -14,16 +16,12 @@ import { expiredSnapshots } from "./retention";
  */
 
 export const toolDirectory = "/tmp/bin";
-export const oldPasswordVariable = "OLD_PASSWORD";
 
 /** The termination message of the maintenance. It has a line `<fault> <repository>` for each repository with a fault. */
 export const faultsFile = "/tmp/faults";
 
 /** Stands for the repository in that message, if the list of repositories is not readable. */
 export const allRepositories = "*";
-
-/** restic's exit codes for a folder without a repository, and for a repository of another cluster. */
-const notOurs = "10 | 12";
 
 /** The start of each script. */
 export const besideServer = `
@@ -37,13 +35,13 @@ fi
 ${credentialFunctions}${bucketGuard}
 use() { folder=$FOLDER/$1; export RESTIC_REPOSITORY="$FOLDER_URL/$1" RESTIC_PASSWORD="$2"; }
 use_repository() { use "${repositoriesFolder}/$1" "$(password_of "$1")"; }
-use_old_repository() { use "$1" "$${oldPasswordVariable}"; }
+${oldRepositoryFunctions.use}
 names_in() {
   rclone lsf --dirs-only --dir-slash=false "$1" |
     awk -v only="\${REPOSITORY:-}" '/^[a-z0-9][a-z0-9.-]*$/ && (only == "" || only == $0)'
 }
 repositories() { names_in "$FOLDER/${repositoriesFolder}"; }
-old_repositories() { [ -z "\${${oldPasswordVariable}:-}" ] || names_in "$FOLDER"; }
+${oldRepositoryFunctions.names}
 # restic takes any 404 for a folder without a repository. A listing must confirm it.
 open_repository() {
   local status=0 files
@@ -83,37 +81,8 @@ export const maintenanceScript = ({
     VERIFY: verifyRuns === 0 ? "restic check --no-lock" : verifyPart(verifyRuns),
     FAULTS_FILE: faultsFile,
     ALL_REPOSITORIES: allRepositories,
-    NOT_OURS: notOurs,
+    NOT_OURS: notOursCodes,
   });
-
-/** Prints a line `{repository, old, snapshots}` or `{repository, old, error}` for each repository of 0.2.0 and 0.3.0. */
-export const listOldScript = `${besideServer}
-names=$(old_repositories)
-for name in $names; do
-  use_old_repository "$name"
-  code=0
-  { open_repository && restic snapshots --no-lock --no-cache --json >snapshots.json; } 2>errors || code=$?
-  report_bucket >>errors
-  rm -f unreadable
-  case $code in
-    0) jq -c --arg repository "$name" '{$repository, old: true, snapshots: .}' snapshots.json ;;
-    ${notOurs}) ;;
-    *) tail -n 1 errors | jq -cR --arg repository "$name" '{$repository, old: true, error: ((fromjson? | .message) // .)}' ;;
-  esac
-done
-`;
-
-/** Copies SNAPSHOT, a whole id, from the old repository of REPOSITORY into its own. Prints the id of the copy. */
-export const fetchOldScript = `${besideServer}
-use_old_repository "$REPOSITORY"
-origin=$(restic cat snapshot --no-lock "$SNAPSHOT" | jq -r '.original // env.SNAPSHOT')
-export RESTIC_FROM_REPOSITORY="$RESTIC_REPOSITORY" RESTIC_FROM_PASSWORD="$RESTIC_PASSWORD"
-use_repository "$REPOSITORY"
-open_repository || { [ $? = 10 ] && restic init --quiet --copy-chunker-params; }
-restic unlock
-restic copy --retry-lock 2h "$SNAPSHOT"
-restic snapshots --no-lock --json | jq -er --arg origin "$origin" 'map(select(.original == $origin)) | last.id'
-`;
 
 /** The start of each step of a repair. `locked` waits for the lock, also for that of a killed run. */
 const inRepair = `${besideServer}

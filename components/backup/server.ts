@@ -9,6 +9,7 @@ import {
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
 import type { Settings, Site } from "../../config/sections/settings";
 import type { BackupSecretKey } from "../../config/base/secrets/coreSecrets";
+import { oldPasswordData } from "../../migrations/backups/oldRepositories";
 import {
   allDeclared,
   type Declarations,
@@ -23,13 +24,7 @@ import { clientPolicy, serverLabelsAt } from "./client";
 import { type ClientCredentials, clientCredentials, htpasswdLine } from "./credentials";
 import { admittedConfigMap, clientSecret, loginsSecret, platformSecret } from "./names";
 import { namespacePolicy, serverPolicy } from "./network";
-import {
-  hasOldRepositories,
-  maintenanceJob,
-  serverPod,
-  serverService,
-  type VolumeBucket,
-} from "./pods";
+import { maintenanceJob, serverPod, serverService, type VolumeBucket } from "./pods";
 
 export type ServerSettings = RouteSettings &
   Pick<Settings, "appBackups" | "apps"> &
@@ -41,7 +36,7 @@ export interface BackupServerArgs {
   readonly bucketKeys: Readonly<Record<BackupSecretKey, pulumi.Output<string>>>;
   /** All logins and passwords of repositories follow from it. */
   readonly key: pulumi.Output<string>;
-  /** Of the repositories of 0.2.0 and 0.3.0. */
+  /** For `oldPasswordData`. */
   readonly oldPassword: pulumi.Output<string>;
 }
 
@@ -107,7 +102,7 @@ export class BackupServer extends pulumi.ComponentResource {
       [bucketSecretKeys.accessKeyId]: bucketKeys.backupAccessKeyId,
       [bucketSecretKeys.secretKey]: bucketKeys.backupSecretKey,
       [platformSecret.key]: key,
-      ...(hasOldRepositories(bucket) && { [platformSecret.oldPassword]: oldPassword }),
+      ...oldPasswordData(bucket, oldPassword),
     };
     return [
       namespace,
@@ -194,8 +189,8 @@ export const backupServerOf = (settings: Pick<Settings, "gateway">): BackupServe
   servers.get(declarationsOf(settings));
 
 /**
- * Creates the Secret and the network policy of a client. Both wait for its server, so that a client of 0.3.0 keeps its
- * way to the bucket until then.
+ * Creates the Secret and the network policy of a client. Both wait for its server, because they replace any other
+ * way of the client to the bucket.
  *
  * @param client `name` is that of its repository; default: its namespace
  * @returns the dependencies of its jobs

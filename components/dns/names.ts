@@ -1,4 +1,5 @@
 import { serviceAddress } from "../../config/base/cidr";
+import { dnsDirectoryPattern } from "../../migrations/backups/dnsDirectories";
 
 /*
  * Names, labels and ports that several DNS components share. Never change them: objects with these names
@@ -28,8 +29,8 @@ export const databaseClientLabel = { "hybrid.cluster/database-client": "true" } 
 export const dnsBackupJob = `${galeraName}-backup`;
 /** Follows the time in the name of a backup. */
 export const dumpSuffix = ".sql.gz.age";
-/** A filter of rclone. It includes the unencrypted backups of release 0.3.0, which expire like the others. */
-export const dnsBackupPattern = `{*${dumpSuffix},physicalbackup-*}`;
+/** A filter of rclone. */
+export const dnsBackupPattern = `{*${dumpSuffix},${dnsDirectoryPattern}}`;
 
 /** Secret with the API key of PowerDNS. powerdns-operator loads all its keys as environment variables. */
 export const apiKeySecret = { name: "pdns-api-key", key: "PDNS_API_KEY" } as const;

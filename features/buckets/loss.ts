@@ -9,22 +9,23 @@ import type { DataContext } from "../../cli/backups/loss/loss";
 import type { FeatureLoss } from "../../cli/backups/loss/store";
 import { waitUntil } from "../../cli/stack/cluster/waits";
 import { FixableError } from "../../config/base/fixableError";
-import { bucketJobName, bucketRunMilliseconds } from "../../config/model/backups/buckets";
+import { bucketJobName } from "../../config/model/backups/buckets";
 import { objectAt } from "../../config/base/json";
 import type { CronJob, Deployment, Job } from "../../config/base/kubernetes/kinds/builtIn";
-import { usersIn } from "./access";
+import { bucketsOfTenant } from "../../migrations/operations/restorePlan";
+import { type User, usersIn } from "./access";
 import { declaredBuckets } from "./declared";
 import { namespace, serverName } from "./requests";
 
-/** A client can create a bucket without Kubernetes, so only the repository knows those of a tenant. */
-async function savedBuckets(
+/** For a stored plan that names none of a tenant's buckets. */
+async function unnamedBuckets(
   context: DataContext,
-  owner: string,
+  user: User,
   at: string | undefined,
   log: Log,
 ): Promise<readonly string[]> {
   const { cluster } = context;
-  const path = `/apis/batch/v1/namespaces/${namespace}/cronjobs/${bucketJobName(owner)}`;
+  const path = `/apis/batch/v1/namespaces/${namespace}/cronjobs/${bucketJobName(user.namespace)}`;
   const template: CronJob = objectAt(await cluster.ask({ method: "GET", path }));
   const all = await listSeries(
     new Application(context, namespace, log),
@@ -32,11 +33,7 @@ async function savedBuckets(
     "bucket",
     "",
   );
-  const end = Date.parse(lastUntil(all, at)?.time ?? "");
-  const recent = regularOf(all).filter(
-    ({ time }) => end - Date.parse(time) < bucketRunMilliseconds && Date.parse(time) <= end,
-  );
-  return recent.map((backup) => backup.path.replace(/.*\//, ""));
+  return bucketsOfTenant(regularOf(all), lastUntil(all, at), await declaredBuckets(context, user));
 }
 
 /** Crossplane creates the Jobs again that make buckets public. */
@@ -67,12 +64,8 @@ async function holders(
   if (!user.buckets.endsWith("*"))
     return [bucketHolder(context, { owner, namespace, bucket: user.buckets }, true)];
   await repeatSetup(context, owner);
-  const names = name
-    ? [name]
-    : [...(await savedBuckets(context, owner, at, log)), ...(await declaredBuckets(context, user))];
-  return [...new Set(names)].map((bucket) =>
-    bucketHolder(context, { owner, namespace, bucket }, false),
-  );
+  const names = name ? [name] : await unnamedBuckets(context, user, at, log);
+  return names.map((bucket) => bucketHolder(context, { owner, namespace, bucket }, false));
 }
 
 const loss: FeatureLoss = { buckets: { claim: { namespace, name: serverName }, holders } };

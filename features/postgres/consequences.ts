@@ -13,11 +13,10 @@ export const postgresConsequences = (
     {
       path: "postgres.backup",
       wanted: backup,
-      // Up to 0.5.0, the plugin deleted.
-      jobs: /:feature:postgres\$.*:(?:ObjectStore|CronJob)::/,
+      jobs: /:feature:postgres\$.*:CronJob::/,
       afterMove:
         "'hybrid up' takes a base backup there; after 'pulumi up', run 'hybrid backup'. Until then, no new moment can be restored",
-      retention: /(?:"retentionPolicy":"|nretention=)(\d+)(d)/,
+      retention: /nretention=(\d+)d/,
     },
     resources,
   );

@@ -11,7 +11,7 @@ const schema = z.object({
     only: z.array(z.string()).readonly(),
     volume: z.string().optional(),
   }),
-  /** Of the backup of the first part. Its id changes if it is from an earlier release. */
+  /** Of the backup of the first part. Its id changes if restic copies or repairs it. */
   time: z.string(),
   replaces: z.boolean(),
   /** The value of `--at` with the former data. */

@@ -1,6 +1,6 @@
-import { hasOldRepositories } from "../../../components/backup/pods";
 import { repositoriesFolder } from "../../../config/model/backups/server";
 import type { BucketSettings } from "../../../config/sections/bucket";
+import { oldRepositoriesFolder } from "../../../migrations/backups/oldRepositories";
 import type { BucketClient } from "../../stack/bucket/bucket";
 import type { Backup } from "./holder";
 
@@ -33,7 +33,7 @@ export async function snapshotFiles(
   context: Lister,
   bucket: BucketSettings,
 ): Promise<readonly Backup[]> {
-  const folders = [...(hasOldRepositories(bucket) ? [""] : []), repositoriesFolder];
+  const folders = [oldRepositoriesFolder(bucket) ?? [], repositoriesFolder].flat();
   const lists = folders.map((folder) => bucketFiles(context, bucket, "/*/snapshots/*", folder));
   return (await Promise.all(lists)).flat();
 }

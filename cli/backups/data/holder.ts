@@ -1,4 +1,5 @@
 import type { Json, JsonObject } from "../../../config/base/json";
+import type { OldRepositoryMark } from "../../../migrations/backups/oldRepositories";
 import type { ClusterWork } from "../../stack/cluster/application";
 import type { StackContext } from "../../stack/context";
 
@@ -10,7 +11,7 @@ export type Log = (line: string) => void;
 export type BackupContext = ClusterWork &
   Pick<StackContext, "directory" | "stack" | "settings" | "secrets" | "run" | "bucket" | "pulumi">;
 
-export interface Backup {
+export interface Backup extends OldRepositoryMark {
   /** `--at` takes its start. */
   readonly id: string;
   /** The id in the log of its backup, if that has changed since. */
@@ -23,8 +24,6 @@ export interface Backup {
   readonly isBeforeRestore?: boolean;
   /** Its run could not read a file or copy a database, or a repair has removed damaged data from it. */
   readonly isIncomplete?: boolean;
-  /** The backup is in a repository of 0.2.0 or 0.3.0, from which a restore first copies it. */
-  readonly isOld?: boolean;
   /** Of a moment in an archive: the `recoveryTarget` that reaches it. */
   readonly target?: JsonObject;
   /** Why an archive has later data that no recovery reaches: a clause. */

@@ -6,6 +6,7 @@ import type {
   Pod,
   StatefulSet,
 } from "../../../config/base/kubernetes/kinds/builtIn";
+import { isLeftByUnmarkedRestore } from "../../../migrations/operations/unmarkedRestore";
 import { NotYet } from "../../base/wait";
 import type { Application } from "../../stack/cluster/application";
 import { hasBackupLabel, isVolumeBackup, podOfCronJob } from "../../stack/cluster/cronJob";
@@ -74,11 +75,15 @@ export class Workloads {
     private readonly selection: WorkloadSelection = {},
   ) {}
 
-  /** False after a restore that did not finish. One of 0.4.0 has only suspended the backups. */
+  /** False after a restore that did not finish. */
   public async isRunning(): Promise<boolean> {
-    return !(await this.#workloads()).some(
-      (workload) => (isMarked(workload) || isBackup(workload)) && replicasOf(workload) === 0,
+    const workloads = await this.#workloads();
+    if (workloads.some((workload) => isMarked(workload) && replicasOf(workload) === 0))
+      return false;
+    const cronJobs = workloads.flatMap(({ resource, object }) =>
+      resource === "cronjobs" ? object : [],
     );
+    return !isLeftByUnmarkedRestore(cronJobs.filter(isVolumeBackup));
   }
 
   /** The restore that has begun to write, unless one of its workloads has run since. */

@@ -1,5 +1,6 @@
 import { repositoriesFolder } from "../../../config/model/backups/server";
 import type { BucketSettings } from "../../../config/sections/bucket";
+import { oldRepositoryOf } from "../../../migrations/backups/oldRepositories";
 import type { Folder } from "../../stack/bucket/bucket";
 import type { Leftover, LeftoverSearch, PurgeContext } from "./leftover";
 
@@ -49,7 +50,7 @@ export const leftoverBackups: LeftoverSearch = {
       .filter((repository) => repository === name || repository.startsWith(`${name}.`))
       .map((repository) => `${repositoriesFolder}/${repository}`);
     const found: Leftover[] = [];
-    for (const folder of [...own, name]) {
+    for (const folder of [...own, oldRepositoryOf(name)]) {
       // Another setting can have the same prefix.
       if ((await folders.names(folder)).includes("config")) found.push(folders.leftover(folder));
     }

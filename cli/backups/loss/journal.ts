@@ -3,6 +3,7 @@ import path from "node:path";
 import { FixableError } from "../../../config/base/fixableError";
 import { journalName } from "../../../config/base/pulumi/restoreRun";
 import { messageOf } from "../../../config/base/messageOf";
+import { withAllLists } from "../../../migrations/operations/restorePlan";
 import { replaceFile } from "../../base/files/newFile";
 import type { Invocation } from "../../stack/command";
 import type { Recovery } from "./record";
@@ -30,7 +31,8 @@ const fileOf = ({ directory, stack }: Place): string => path.join(directory, jou
 export function readJournal(place: Place): RestoreJournal | undefined {
   if (!existsSync(fileOf(place))) return undefined;
   try {
-    return JSON.parse(readFileSync(fileOf(place), "utf8")) as RestoreJournal;
+    const stored = JSON.parse(readFileSync(fileOf(place), "utf8")) as RestoreJournal;
+    return { ...stored, recovery: withAllLists(stored.recovery) };
   } catch (error) {
     throw new FixableError(
       `${journalName(place.stack)}: cannot be read: ${messageOf(error)}`,

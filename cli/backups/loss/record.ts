@@ -11,6 +11,7 @@ import type {
   Namespace,
   PersistentVolumeClaim,
 } from "../../../config/base/kubernetes/kinds/builtIn";
+import { withAllLists } from "../../../migrations/operations/restorePlan";
 import type { Cluster } from "../../stack/cluster/cluster";
 import type { Backup, Holder } from "../data/holder";
 import type { Loss } from "./loss";
@@ -33,7 +34,7 @@ export interface LostPart {
   readonly name?: string;
   /** Of its backup. */
   readonly time: string;
-  /** The one that the owner has confirmed. A plan of 0.4.0 has none, and one of 0.5.0 has none for a `database`. */
+  /** The one that the owner has confirmed. `PartBackups` chooses for a stored plan that names none. */
   readonly backup?: Backup;
   /** If the newest backup is incomplete, or an earlier disk has one. */
   readonly offers?: readonly Offer[];
@@ -160,15 +161,15 @@ export interface Recovery extends Pick<Loss, "isNewCluster" | "at" | "volumes"> 
   /** What starts empty, each with the reason. */
   readonly withoutBackup: readonly string[];
   /** What has a backup and is not restored, each with the reason. */
-  readonly leftOut?: readonly string[];
+  readonly leftOut: readonly string[];
   /** The namespaces of which a volume or a bucket has survived. */
-  readonly withSurvivors?: readonly string[];
+  readonly withSurvivors: readonly string[];
   /** Where a database and its files are of different times, and how later rows are restored. */
   readonly databaseNotes?: readonly string[];
   readonly savedExports?: readonly SavedExport[];
   readonly undecidedDisks?: readonly UndecidedDisk[];
   /** The paths of the claims that have opted in to backups. `keepOptIns` marks them again after the last deployment. */
-  readonly optedIn?: readonly string[];
+  readonly optedIn: readonly string[];
 }
 
 /** The start of the steps whose text is data for the comparison, and no note. */
@@ -220,7 +221,7 @@ export class RestoreRecord {
     if (recovery === undefined) return undefined;
     return new RestoreRecord(
       cluster,
-      JSON.parse(recovery) as Recovery,
+      withAllLists(JSON.parse(recovery) as Recovery),
       new Map(Object.entries(done)),
     );
   }

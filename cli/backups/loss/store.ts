@@ -56,7 +56,7 @@ export interface FeatureLoss {
   readonly buckets?: {
     /** Holds all of them. Their CronJobs are in its namespace. */
     readonly claim: { readonly namespace: string; readonly name: string };
-    /** The named one. For a plan of 0.4.0, which names none: those that the owner had at its last backup until `at`. */
+    /** The named one. Without a name, those of `bucketsOfTenant` until `at`. */
     readonly holders: (
       context: DataContext,
       owner: string,

@@ -3,10 +3,10 @@ import { platformSecret } from "../../../components/backup/names";
 import { statedValues } from "../../../components/keys/storedValues";
 import { ageKey, ageKeyPair } from "../../../config/base/secrets/ageIdentity";
 import { backupNamespace } from "../../../config/model/backups/server";
-import { textAt } from "../../../config/base/json";
 import { deriveKey } from "../../../config/base/secrets/derive";
 import { keyNumberOf } from "../../../config/sections/keyNumbers";
 import { seedIn } from "../../../config/deployed/state/seed";
+import { oldPasswordIn } from "../../../migrations/backups/oldRepositories";
 import type { BucketContext } from "../loss/loss";
 import { extended, type StackContext } from "../../stack/context";
 import { outputsOf, type Resource } from "../../stack/state/resources";
@@ -25,24 +25,20 @@ export function bucketContextOf<Run extends Pick<StackContext, "settings">>(
       "hex",
     );
   const age = derived(ageKey);
-  // The deployed Secret also has a password of the owner's own code. `hybrid destroy` leaves only the generated values.
+  // The deployed Secret also has a key of the owner's own code. `hybrid destroy` leaves only the seed.
+  const withOutputs = resources.map((resource) => ({
+    urn: resource.urn,
+    type: resource.type,
+    outputs: outputsOf(resource),
+  }));
   const stated = statedValues(
-    Object.fromEntries(
-      resources.map((resource) => [
-        resource.urn,
-        { type: resource.type, outputs: outputsOf(resource) },
-      ]),
-    ),
+    Object.fromEntries(withOutputs.map(({ urn, ...resource }) => [urn, resource])),
   );
   const deployed = (key: string): string | undefined =>
     stated({ namespace: backupNamespace, name: platformSecret.name, key });
-  const generated = resources.find(
-    ({ type, urn }) => type.startsWith("random:") && urn.endsWith("-app-backups"),
-  );
   const repositoryKeys = {
     key: deployed(platformSecret.key) ?? derived(repositoryKey) ?? "",
-    oldPassword:
-      deployed(platformSecret.oldPassword) ?? textAt(generated && outputsOf(generated), "result"),
+    oldPassword: oldPasswordIn(withOutputs, deployed),
   };
   return extended(run, { identity: age && ageKeyPair(age).identity, repositoryKeys });
 }

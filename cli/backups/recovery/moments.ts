@@ -85,7 +85,7 @@ async function match(
   const command = (time: string): string => `hybrid postgres restore ${time} ${name}`;
   const offer = `To restore the database to the first time: ${command(until)}`;
   const end = lost?.end ?? lost?.backup;
-  if (shares.includes(undefined) || recovery.withSurvivors?.includes(name))
+  if (shares.includes(undefined) || recovery.withSurvivors.includes(name))
     return { notes: differs(end?.time, `It has files that stay as they are. ${offer}`) };
   const offset = ({ time }: Backup): number => Date.parse(time) - Date.parse(until);
   const listed = store.list(context, { until });

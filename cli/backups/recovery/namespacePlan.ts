@@ -4,12 +4,7 @@ import { claimPath, dumpPath } from "../../../components/backup/claims/podScript
 import { searchSettings } from "../../../components/backup/claims/search";
 import { FixableError } from "../../../config/base/fixableError";
 import { appsIn } from "../../../config/model/apps/resolved";
-import {
-  bucketJobName,
-  bucketRepository,
-  bucketRunMilliseconds,
-  presentTag,
-} from "../../../config/model/backups/buckets";
+import { bucketJobName, bucketRepository, presentTag } from "../../../config/model/backups/buckets";
 import {
   backupMark,
   savedDirectoryMark,
@@ -22,6 +17,7 @@ import { namespaceOwners } from "../../../config/model/cluster/installedParts";
 import type { Settings } from "../../../config/sections/settings";
 import { sharesNamespace } from "../../../config/sections/sharedStorage";
 import { savedNameIn } from "../../../config/model/storage/sharedVolume";
+import { isOfUntaggedRun } from "../../../migrations/backups/untaggedSnapshots";
 import { uniqueBy } from "../../base/uniqueBy";
 import { findClaims } from "../data/claims/search";
 import { nearestBackup } from "../data/selection";
@@ -185,12 +181,10 @@ class Planner {
     const saved = groupBy(all, ({ path }) => path.replace(/.*\//, ""));
     for (const name of present) if (!saved.has(name)) this.#lacks({ kind: "bucket", name });
     return [...saved].flatMap(([name, series]) => {
-      const isCurrent = ({ backup }: Snapshot): boolean => {
-        const age = Date.parse(last.time) - Date.parse(backup.time);
-        return (
-          age >= 0 && (present.length > 0 ? present.includes(name) : age < bucketRunMilliseconds)
-        );
-      };
+      const isCurrent = ({ backup }: Snapshot): boolean =>
+        present.length > 0
+          ? present.includes(name) && Date.parse(backup.time) <= Date.parse(last.time)
+          : isOfUntaggedRun(backup.time, last.time);
       if (series.some(isCurrent))
         return this.chosen({ kind: "bucket", name }, series, anchor) ?? [];
       this.leftOut.push(

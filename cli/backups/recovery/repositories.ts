@@ -1,10 +1,14 @@
 import { snapshotHosts, volumeDirectory } from "../../../components/backup/snapshotScripts";
 import { clientCredentials } from "../../../components/backup/credentials";
-import { hasOldRepositories } from "../../../components/backup/pods";
 import { snapshotTags, undoHost } from "../../../components/backup/series";
 import { FixableError } from "../../../config/base/fixableError";
 import { repositoriesFolder } from "../../../config/model/backups/server";
 import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import {
+  oldRepositoriesFolder,
+  oldRepositoryOf,
+  withOldSnapshots,
+} from "../../../migrations/backups/oldRepositories";
 import { bucketFiles } from "../data/bucketFiles";
 import type { Backup } from "../data/holder";
 import type { BucketContext } from "../loss/loss";
@@ -39,9 +43,6 @@ const undoHosts = [
   ...(["claim", "database", "bucket"] as const).map(undoHost),
 ];
 
-const originOf = ({ backup }: Snapshot): string =>
-  [backup.originalId, backup.id].find(Boolean) ?? "";
-
 /** Lists the repositories in the bucket. restic opens one on this machine when its snapshots are first needed. */
 export async function repositoriesOf(context: BucketContext): Promise<Repositories> {
   const { appBackups: bucket } = context.settings;
@@ -50,19 +51,21 @@ export async function repositoriesOf(context: BucketContext): Promise<Repositori
     groupBy(await bucketFiles(context, bucket, "/*/snapshots/*", folder), ({ id }) =>
       id.replace(/\/.*/, ""),
     );
+  const oldFolder = oldRepositoriesFolder(bucket);
   const [own, old] = await Promise.all([
     filesIn(repositoriesFolder),
-    hasOldRepositories(bucket) ? filesIn("") : undefined,
+    oldFolder === undefined ? undefined : filesIn(oldFolder),
   ]);
   const lanes = Array.from({ length: width }, queue);
   let calls = 0;
 
-  const read = async (name: string, isOld: boolean): Promise<readonly Snapshot[]> => {
-    const files = (isOld ? old : own)?.get(name);
+  /** @param files those of its snapshots */
+  const read = async (
+    folder: string,
+    password: string,
+    files: readonly Backup[] | undefined,
+  ): Promise<readonly Snapshot[]> => {
     if (files === undefined) return [];
-    const { key = "", oldPassword = "" } = context.repositoryKeys ?? {};
-    const folder = isOld ? name : `${repositoriesFolder}/${name}`;
-    const password = isOld ? oldPassword : clientCredentials(key, name).password;
     const restic = (...args: readonly string[]): Promise<string> =>
       (lanes[calls++ % width] ?? queue())(() =>
         context.bucket.restic(bucket, { folder, password }, args),
@@ -74,17 +77,17 @@ export async function repositoriesOf(context: BucketContext): Promise<Repositori
     );
     if (skipped !== undefined) {
       throw new FixableError(
-        `${bucket.bucket}/${bucket.prefix}/${folder}: restic cannot read ${skipped.id.slice(name.length + 1)}`,
+        `${bucket.bucket}/${bucket.prefix}/${folder}: restic cannot read ${skipped.id.replace(/^[^/]*\//, "")}`,
         "repeat the command. If the error persists, move that file out of the repository",
       );
     }
     const snapshotOf = (snapshot: JsonObject): Snapshot => ({
-      backup: backupOfSnapshot({ ...snapshot, isOld }, snapshotHosts.beforeRestore),
-      host: isOld ? snapshotHosts.backup : textAt(snapshot, "hostname"),
+      backup: backupOfSnapshot(snapshot, snapshotHosts.beforeRestore),
+      host: textAt(snapshot, "hostname"),
       path: textAt([valueAt(snapshot, "paths")].flat()[0]),
       tags: tagsOf(snapshot),
       claimsAmong: async (claims) => {
-        // A tag spares the download of the index. An empty volume has none, and neither has a backup of 0.4.0.
+        // A tag spares the download of the index. An empty volume has none.
         const isTagged = (claim: string): boolean =>
           tagsOf(snapshot).some((tag) => tag.startsWith(`${snapshotTags.disk}${claim}:`));
         if (claims.every(isTagged)) return claims;
@@ -98,17 +101,14 @@ export async function repositoriesOf(context: BucketContext): Promise<Repositori
   };
 
   const snapshots = async (name: string): Promise<readonly Snapshot[]> => {
-    const current = await read(name, false);
-    const earlier = await read(name, true).catch((error: unknown) => {
-      // A repository of 0.2.0 or 0.3.0 holds back no restore of a newer backup.
-      if (current.some(({ host, backup }) => host === snapshotHosts.backup && !backup.originalId))
-        return [];
-      throw error;
-    });
-    const copied = new Set(current.map(originOf));
-    return [...current, ...earlier.filter((snapshot) => !copied.has(originOf(snapshot)))].toSorted(
-      (a, b) => a.backup.time.localeCompare(b.backup.time),
+    const { key = "", oldPassword = "" } = context.repositoryKeys ?? {};
+    const { password } = clientCredentials(key, name);
+    const all = await withOldSnapshots(
+      await read(`${repositoriesFolder}/${name}`, password, own.get(name)),
+      () => read(oldRepositoryOf(name), oldPassword, old?.get(name)),
+      snapshotHosts.backup,
     );
+    return all.toSorted((a, b) => a.backup.time.localeCompare(b.backup.time));
   };
   return {
     names: [...new Set([...own.keys(), ...(old?.keys() ?? [])])],

@@ -230,7 +230,7 @@ export function withShares(
     .reduce(withLostExport, {
       ...recovery,
       savedExports,
-      leftOut: [...(recovery.leftOut ?? []), ...leftOut],
+      leftOut: [...recovery.leftOut, ...leftOut],
       withoutBackup: [...recovery.withoutBackup, ...withoutBackup],
     });
 }
@@ -273,7 +273,7 @@ export function withLostExport(recovery: Recovery, saved: SavedExport): Recovery
 }
 
 /** The program and Helm create their claims without the owner's annotation, and the backups would end. */
-export async function keepOptIns(context: DataContext, { optedIn = [] }: Recovery): Promise<void> {
+export async function keepOptIns(context: DataContext, { optedIn }: Recovery): Promise<void> {
   for (const path of optedIn)
     await patch(context, path, { metadata: { annotations: { [backupMark]: "true" } } });
 }

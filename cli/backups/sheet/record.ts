@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { isOlder } from "../../../config/base/versions";
+import { recordWithoutVersion, type SheetRecord } from "../../../migrations/backups/sheetRecord";
 import { checksumOf } from "../../base/files/checksum";
 import { replaceFile } from "../../base/files/newFile";
 import type { StackContext } from "../../stack/context";
@@ -34,18 +35,19 @@ export async function recordSheet(context: SheetSource, version = runningVersion
   replaceFile(recordFile(directory, stack), `${await digestOf(context)} ${version}`);
 }
 
-function readRecord({ directory, stack }: SheetSource) {
+function readRecord({ directory, stack }: SheetSource): SheetRecord | undefined {
   const file = recordFile(directory, stack);
   if (!existsSync(file)) return undefined;
-  const [digest, version] = readFileSync(file, "utf8").split(" ");
-  return { digest, version };
+  const [digest = "", version] = readFileSync(file, "utf8").split(" ");
+  if (version === undefined) return recordWithoutVersion(digest);
+  return { digest, version, storedDigest: digest };
 }
 
-/** Whether the sheet in `keys/` can be older than the access in the stack file. 0.4.0 has not renewed it with the record. */
+/** Whether the sheet in `keys/` can be older than the access in the stack file. */
 export async function isStoredSheetStale(context: SheetSource): Promise<boolean> {
   const record = readRecord(context);
   if (record === undefined) return false;
-  return record.version === undefined || record.digest !== (await digestOf(context));
+  return record.storedDigest === "" || record.storedDigest !== (await digestOf(context));
 }
 
 /** Why the keys in `keys/` may exist nowhere else; undefined if it has none, or the sheet has them. */
@@ -57,8 +59,7 @@ export async function sheetProblem(context: SheetSource): Promise<string | undef
   if (record === undefined) {
     return `no sheet was printed, so a restore needs ${names.join(" and ")} of this machine`;
   }
-  // The first release with a sheet has recorded no version.
-  const { digest, version = "0.4.0" } = record;
+  const { digest, version } = record;
   if (digest !== (await digestOf(context)))
     return "a key or the place of the backups has changed since the sheet was printed";
   if (!isOlder(version, runningVersion())) return undefined;

@@ -15,9 +15,9 @@ const projectSchema = z.strictObject({
 /** The code and the settings of a project, and the release that runs them. */
 export type ProjectContent = z.infer<typeof projectSchema>;
 
-/** Each later format keeps `content.hybrid`, `state.text` and the way to `hmac`: earlier releases recognize it by them. */
+/** Each later format keeps `content.hybrid`, `state.text` and the way to `hmac`: `laterReleaseIn` recognizes it by them. */
 const archiveSchema = z.strictObject({
-  /** Format 2 adds `content` and `hmac`. */
+  /** Format 2 adds `content` and `hmac`. A machine without the key of the HMAC writes format 1. */
   format: z.enum(["hybrid-state-1", "hybrid-state-2"]),
   project: z.string(),
   stack: z.string(),

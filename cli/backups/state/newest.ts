@@ -1,5 +1,5 @@
-import { messageOf } from "../../../config/base/messageOf";
 import { type ExportedState, parseState } from "../../../config/base/pulumi/state";
+import { withLastDescent } from "../../../migrations/backups/stateWithoutDescent";
 import type { StackContext } from "../../stack/context";
 import { identityFile } from "../../stack/passphrase";
 import { projectName } from "../../stack/project/pulumiFiles";
@@ -34,7 +34,7 @@ export const furthestAhead = <Backup extends Pick<StoredBackup, "descent">>(
     .toSorted((a, b) => comparePositions(a.descent, b.descent))
     .at(-1);
 
-/** A backup of 0.4.0 or earlier records no descent, so this decrypts it. */
+/** Decrypts a backup, and takes its descent from its state. */
 async function descentIn(
   directory: string,
   { store }: Destination,
@@ -55,16 +55,10 @@ export async function stockAt(
   const backups = (await destination.store.list()).filter(
     (backup) => backup.project === project && backup.stack === stack && backup.isVerified,
   );
-  const last = backups.at(-1);
-  const isUnrecorded = last !== undefined && last.descent === undefined;
-  let doubt: string | undefined;
-  const descent = isUnrecorded
-    ? await descentIn(directory, destination, last).catch((error: unknown) => {
-        doubt = `the backup of ${last.time.toISOString()} at ${root} cannot be opened: ${messageOf(error)}`;
-        return undefined;
-      })
-    : undefined;
-  const found = furthestAhead(last && descent ? backups.with(-1, { ...last, descent }) : backups);
+  const { backups: compared, doubt } = await withLastDescent(backups, root, (last) =>
+    descentIn(directory, destination, last),
+  );
+  const found = furthestAhead(compared);
   return { backups, newest: found && { ...found, root }, doubt };
 }
 

@@ -2,6 +2,7 @@ import { FixableError } from "../../../config/base/fixableError";
 import { messageOf } from "../../../config/base/messageOf";
 import type { PulumiCli } from "../../../config/base/pulumi/cli";
 import { parseState, pendingOperations } from "../../../config/base/pulumi/state";
+import { keepsGeneration } from "../../../migrations/backups/stateWithoutDescent";
 import { BackupError } from "../../stack/bucket/backupError";
 import { generationOf, withGeneration } from "../../stack/state/generation";
 import type { Archive } from "./archive";
@@ -39,8 +40,8 @@ export async function nextGeneration(
   const [own, digest] = [positionOf(state), digestOf(state, archive)];
   const newest = furthestAhead(stocks.flatMap((stock) => stock.newest ?? []))?.descent;
   const isSame = !outdated && newest?.generation === own.generation && newest.digest === digest;
-  // A backup that could not raise the generation is repeated with a new one. A copy of a state of 0.4.0 stays current.
-  if (isSame && (newest.written === 0 || own.generation === 0))
+  // A backup that could not raise the generation is repeated with a new one.
+  if (isSame && (newest.written === 0 || keepsGeneration(own.generation)))
     return { state: archive.state, descent: newest };
   const asItIs = { state: archive.state, descent: { ...own, parent: 0, digest } };
   // It follows from the state, so two backups of one state agree, and those of two states do not.

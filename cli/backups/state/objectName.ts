@@ -18,7 +18,7 @@ export const objectPath = ({ project, stack, time, checksum }: BackupName): stri
 /** Path of an upload until it was downloaded and decrypted. */
 export const unverifiedPath = (name: BackupName): string => `${objectPath(name)}.unverified`;
 
-/** The start of the path of the file whose name has the descent of a backup. Earlier releases ignore that file. */
+/** The start of the path of the file whose name has the descent of a backup. */
 export const descentPrefix = ({ project, stack, time }: Omit<BackupName, "checksum">): string =>
   `${project}/${stack}/${compactTime(time)}--descent-`;
 

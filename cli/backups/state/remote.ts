@@ -21,7 +21,7 @@ export type StoredBackup = BackupName & {
   readonly path: string;
   readonly sizeBytes: number;
   readonly isVerified: boolean;
-  /** Backups of 0.4.0 or earlier have none. */
+  /** Undefined without its file beside the backup. */
   readonly descent?: Descent | undefined;
 };
 

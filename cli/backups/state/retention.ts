@@ -1,3 +1,4 @@
+import { succeedsWithoutDescent } from "../../../migrations/backups/stateWithoutDescent";
 import { comparePositions } from "./descent";
 import type { StoredBackup } from "./remote";
 
@@ -13,9 +14,9 @@ type Backup = Pick<StoredBackup, "time" | "descent">;
 
 const millisecondsPerDay = 86_400_000;
 
-/** Backups of 0.4.0 or earlier record no descent. They succeed only each other, by their times. */
-function succeeds({ time, descent }: Backup, earlier: Backup): boolean {
-  if (!descent || !earlier.descent) return descent === earlier.descent && time > earlier.time;
+function succeeds(later: Backup, earlier: Backup): boolean {
+  const { time, descent } = later;
+  if (!descent || !earlier.descent) return succeedsWithoutDescent(later, earlier);
   const { generation } = earlier.descent;
   if (descent.generation !== generation) return generation > 0 && descent.parent === generation;
   return (comparePositions(descent, earlier.descent) || Number(time) - Number(earlier.time)) > 0;

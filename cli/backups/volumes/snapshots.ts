@@ -10,10 +10,11 @@ import {
   textAt,
   valueAt,
 } from "../../../config/base/json";
+import { withOldBackups } from "../../../migrations/backups/oldRepositories";
 import type { Application } from "../../stack/cluster/application";
 import { type JobStep, runStep } from "../../stack/cluster/job";
 import type { Backup } from "../data/holder";
-import { withOldSnapshots } from "../server/oldRepository";
+import { migrationJobs } from "../server/migrationJobs";
 import { textsAt } from "../../base/textsAt";
 
 export const bucketFix =
@@ -72,14 +73,16 @@ export const backupOfSnapshot = (snapshot: JsonObject, undoHost: string): Backup
   }),
   isBeforeRestore: textAt(snapshot, "hostname") === undoHost,
   isIncomplete: tagsOf(snapshot).some((tag) => tag === "repaired" || tag === failedRun),
-  ...(snapshot["isOld"] === true && { isOld: true }),
 });
 
 /** The snapshots of an application, oldest first. */
 export async function listSnapshots(app: Application): Promise<readonly Backup[]> {
-  const own = async () =>
-    readSnapshots(app, { template: await app.cronJob("restore"), script: listScript, claims: [] });
-  return (await withOldSnapshots(app, own))
-    .map((snapshot) => backupOfSnapshot(snapshot, snapshotHosts.beforeRestore))
-    .toSorted((a, b) => a.time.localeCompare(b.time));
+  const backupOf = (snapshot: JsonObject): Backup =>
+    backupOfSnapshot(snapshot, snapshotHosts.beforeRestore);
+  const listOwn = async (): Promise<readonly Backup[]> => {
+    const step = { template: await app.cronJob("restore"), script: listScript, claims: [] };
+    return (await readSnapshots(app, step)).map(backupOf);
+  };
+  const all = await withOldBackups(migrationJobs(app), listOwn, backupOf);
+  return all.toSorted((a, b) => a.time.localeCompare(b.time));
 }

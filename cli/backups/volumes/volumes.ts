@@ -4,6 +4,7 @@ import { FixableError } from "../../../config/base/fixableError";
 import { volumeName } from "../../../config/model/apps/names";
 import { mergeJson, objectAt } from "../../../config/base/json";
 import type { CronJob } from "../../../config/base/kubernetes/kinds/builtIn";
+import { idInOwnRepository } from "../../../migrations/backups/oldRepositories";
 import { printable } from "../../base/terminal/printable";
 import { Application, type ClusterWork } from "../../stack/cluster/application";
 import { isVolumeBackup, podOfCronJob } from "../../stack/cluster/cronJob";
@@ -22,7 +23,7 @@ import type {
 import { scratchNeeds, withScratchVolume } from "../data/scratchVolume";
 import { shortId } from "../data/text";
 import { refuseUnfinishedJob } from "../data/unfinishedJob";
-import { fetchOldSnapshot } from "../server/oldRepository";
+import { migrationJobs } from "../server/migrationJobs";
 import { bucketFix, listSnapshots, saveSnapshot } from "./snapshots";
 import { writeFiles } from "./writeFiles";
 
@@ -113,9 +114,9 @@ export async function saveVolume(app: Application, claim: string): Promise<strin
   return save(app, { template, claims: [claim] });
 }
 
-/** The id of a backup in the repository of the application, into which it first copies one of 0.2.0 or 0.3.0. */
-export const readableId = async (app: Application, { id, isOld }: Backup): Promise<string> =>
-  isOld ? fetchOldSnapshot(app, id) : id;
+/** The id by which the Jobs of the application read a backup. */
+export const readableId = (app: Application, backup: Backup): Promise<string> =>
+  idInOwnRepository(migrationJobs(app), backup);
 
 /** For `restoreScript`. */
 export const writeVariables = (replaces: boolean, restoreId = "", isAfterLoss = false) => ({

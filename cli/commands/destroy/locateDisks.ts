@@ -1,7 +1,8 @@
 import { datastoreOfClass } from "../../../config/model/cluster/claims";
 import { proxmoxHosts } from "../../../config/model/nodes/proxmoxHosts";
-import { datastoresByClass, siteOfClass } from "../../../config/model/storage/volumeClasses";
+import { siteOfClass } from "../../../config/model/storage/volumeClasses";
 import type { Settings } from "../../../config/sections/settings";
+import { datastoresWithoutClass } from "../../../migrations/operations/destruction";
 import type { Disk } from "../../deploy/removal/proxmox";
 import type { Claim } from "../../stack/state/destruction";
 import { csiDrivers } from "../../stack/vendors/attachedDisks";
@@ -29,10 +30,9 @@ function isAtOnlyPlaceOfClass(
   { storageClass = "" }: Claim,
   disk: Disk,
 ): boolean {
-  // A destruction that an earlier release has started records no class.
   const datastores =
     storageClass === ""
-      ? Object.values(datastoresByClass(settings.sites.home.proxmox))
+      ? datastoresWithoutClass(settings)
       : [datastoreOfClass(settings, storageClass)];
   // With VMs on several hosts, the class has a place on each. The disk there can be the copy of a lost one.
   const isOnlyPlace = disk.isShared || proxmoxHosts(settings).every((host) => host === disk.host);

@@ -1,6 +1,10 @@
 import { ignoreNotFound } from "../../../components/kubernetes/connection";
 import type { Node } from "../../../config/base/kubernetes/kinds/builtIn";
 import { topologyOf } from "../../../config/model/nodes/topology";
+import {
+  purposeOfDetaching,
+  withoutDetaching,
+} from "../../../migrations/operations/detachingCordon";
 import { NotYet, WaitTimeoutError } from "../../base/wait";
 import { isCordoned, labelOf, nameOf, nodeNameOf } from "../../stack/cluster/objects";
 import type { NodeContext } from "./context";
@@ -15,8 +19,6 @@ import { prepareNodes } from "./preparation";
 
 /** Tells our cordon from the owner's and from that of another step, also in the run that follows a failure. */
 const purposeLabel = "hybrid.cluster/cordoned-for";
-/** Release 0.7.0 has marked the purpose `attachments` with it. */
-const formerLabel = "hybrid.cluster/detaching";
 const cordonTaint = "node.kubernetes.io/unschedulable";
 
 export type CordonPurpose = "attachments" | "new-disk" | "replacement";
@@ -26,7 +28,7 @@ const forStandby = "postgres-standby";
 /** Empty without a cordon of ours. */
 function purposeOf(node: Node): string {
   if (!isCordoned(node)) return "";
-  return labelOf(node, formerLabel) === "" ? labelOf(node, purposeLabel) : "attachments";
+  return purposeOfDetaching(node) ?? labelOf(node, purposeLabel);
 }
 
 const nodePath = (nodeName: string): string => `/api/v1/nodes/${nodeName}`;
@@ -38,7 +40,7 @@ async function setCordon(
   purpose: string | null,
 ): Promise<void> {
   await cluster.patch(nodePath(nodeName), {
-    metadata: { labels: { [purposeLabel]: purpose, [formerLabel]: null } },
+    metadata: { labels: { [purposeLabel]: purpose, ...withoutDetaching } },
     spec: { unschedulable: purpose === null ? null : true },
   });
 }

@@ -1,8 +1,8 @@
 import type { Job } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
+import { targetsOfUnmarkedJob } from "../../../migrations/operations/unmarkedRestore";
 import type { Application } from "./application";
-import { hasBackupLabel } from "./cronJob";
-import { annotationOf, claimNamesOf, controllerOf, hasCondition, nameOf } from "./objects";
+import { annotationOf, hasCondition, nameOf } from "./objects";
 import { waitUntilGone } from "./waits";
 
 /* The Jobs of restores, which outlive their command. */
@@ -16,12 +16,8 @@ export const isWriter = (jobOrPod: KubernetesObject): boolean =>
 /** Whether a Job has used up its attempts. */
 export const hasGivenUp = (job: Job): boolean => hasCondition(job, "Failed");
 
-/** A Job of 0.4.0 names no targets, and can write to each claim that it mounts. */
-function targetsOf(job: Job): readonly string[] {
-  if (isWriter(job)) return annotationOf(job, writesAnnotation).split(" ");
-  const pod = job.spec?.template ?? {};
-  return hasBackupLabel(pod) && controllerOf(job) === undefined ? claimNamesOf(pod) : [];
-}
+const targetsOf = (job: Job): readonly string[] =>
+  isWriter(job) ? annotationOf(job, writesAnnotation).split(" ") : targetsOfUnmarkedJob(job);
 
 /** Deletes the chosen Jobs of earlier commands, and waits for the end of their pods. */
 export async function endEarlierJobs(

@@ -1,13 +1,14 @@
 import { z } from "zod";
 import { FixableError } from "../../base/fixableError";
 import { shellQuote } from "../../problems/fix";
-import { type Json, textAt, tryParseJson, valueAt } from "../../base/json";
+import { type Json, textAt, tryParseJson } from "../../base/json";
+import { markOfUnmarkedCopy } from "../../../migrations/operations/unmarkedCopy";
 
 /* What `hybrid app copy` records on the workload of an application, from its start until the application runs again. */
 
 export const copyAnnotation = "hybrid.cluster/copy";
 
-/** The pod of 0.4.0 has this name. Later ones add the id of their command. */
+/** The id of its command follows it in the name of a pod. */
 export const copyPodName = "hybrid-copy";
 
 const markSchema = z.object({
@@ -25,17 +26,14 @@ const markSchema = z.object({
 
 export type CopyMark = z.infer<typeof markSchema>;
 
-/** A copy of 0.4.0 has left only its pod beside a stopped workload, and may have moved files. */
+/** Undefined without an unfinished copy. */
 export function copyMarkOf(
   workload: Json | undefined,
   pods: readonly Json[],
 ): CopyMark | undefined {
   const text = textAt(workload, "metadata", "annotations", copyAnnotation);
-  if (text !== "") return markSchema.safeParse(tryParseJson(text)).data ?? { incomplete: "" };
-  const isStopped =
-    valueAt(workload, "spec", "replicas") === 0 || valueAt(workload, "spec", "suspend") === true;
-  const hasOldPod = pods.some((pod) => textAt(pod, "metadata", "name") === copyPodName);
-  return isStopped && hasOldPod ? { incomplete: "" } : undefined;
+  if (text === "") return markOfUnmarkedCopy(workload, pods);
+  return markSchema.safeParse(tryParseJson(text)).data ?? { incomplete: "" };
 }
 
 /** The claim in a value of `incomplete`. */

@@ -4,6 +4,7 @@ import type { Settings } from "../../sections/settings";
 import { claimsJobName } from "../../model/cluster/claimBackups";
 import { settingOf } from "../../sections/backup";
 import { backupNamespace } from "../../model/backups/server";
+import { earlierExpiringJob, type ExpiringJob } from "../../../migrations/backups/expiringJobs";
 
 /** A setting for backups, and where a state has its retention. */
 export interface DeployedBackup {
@@ -13,24 +14,37 @@ export interface DeployedBackup {
   readonly afterMove?: string;
   /** Matches the URNs of its jobs. */
   readonly jobs: RegExp;
-  /** Finds a number and its unit, `d` or `h`, in the JSON of a job. */
+  /** Finds the number of days in the JSON of a job. */
   readonly retention: RegExp;
 }
 
-/** Finds `<bucket>/<prefix>` in the JSON of a job of rclone, Barman or restic. */
-const folderPattern =
-  /store:([\w.-]+\/[\w/-]+)|"s3:\/\/([^"]+)"|"s3:https?:\/\/[^/"]+\/([^"]+)\/[^/"]+"/;
+/** Finds `<bucket>/<prefix>` in the JSON of a job of rclone or Barman. */
+const folderPattern = /store:([\w.-]+\/[\w/-]+)|"s3:\/\/([^"]+)"/;
+
+interface DeployedJob extends ExpiringJob {
+  /** The JSON of its `spec`. */
+  readonly text: string;
+}
+
+function jobsOf({ path, jobs, retention }: DeployedBackup, resources: JsonObject): DeployedJob[] {
+  return Object.keys(resources).flatMap((urn) => {
+    const spec = objectAt(resources, urn, "outputs", "spec");
+    const earlier = earlierExpiringJob(path, urn, spec);
+    if (earlier !== undefined) return { ...earlier, text: JSON.stringify(spec) };
+    const text = jobs.test(urn) ? JSON.stringify(spec) : "";
+    const [, days] = retention.exec(text) ?? [];
+    const folder = folderPattern.exec(text)?.slice(1).join("") ?? "";
+    return days === undefined ? [] : { retentionDays: Number(days), folder, text };
+  });
+}
 
 /** The place of a deployed job, as `<bucket>/<prefix>` or in words, if it is not the wanted one. */
-function formerPlace(spec: JsonObject, wanted: BucketSettings): string | undefined {
-  const text = JSON.stringify(spec);
-  const ofOperator = ["bucket", "prefix"].map((key) => textAt(spec, "storage", "s3", key));
-  const found = folderPattern.exec(text)?.slice(1).join("") ?? ofOperator.join("/");
+function formerPlace(job: DeployedJob, wanted: BucketSettings): string | undefined {
   // Folders of the backup server begin with an underscore.
-  const folder = found.replace(/\/(_.*)?$/, "");
+  const folder = job.folder.replace(/\/(_.*)?$/, "");
   if (folder === "") return undefined;
   if (folder !== `${wanted.bucket}/${wanted.prefix}`) return folder;
-  return text.includes(new URL(wanted.endpoint).host) ? undefined : "the former S3 service";
+  return job.text.includes(new URL(wanted.endpoint).host) ? undefined : "the former S3 service";
 }
 
 /**
@@ -38,23 +52,9 @@ function formerPlace(spec: JsonObject, wanted: BucketSettings): string | undefin
  *
  * @param resources type and outputs of each resource of the state, by URN
  */
-export function backupChange(
-  {
-    path,
-    wanted,
-    jobs,
-    retention,
-    afterMove = "'hybrid backup' takes the first one now",
-  }: DeployedBackup,
-  resources: JsonObject,
-): readonly string[] {
-  const deployed = Object.keys(resources)
-    .filter((urn) => jobs.test(urn))
-    .flatMap((urn) => {
-      const spec = objectAt(resources, urn, "outputs", "spec");
-      const [, number, unit] = retention.exec(JSON.stringify(spec)) ?? [];
-      return number === undefined ? [] : { spec, days: Number(number) / (unit === "h" ? 24 : 1) };
-    });
+export function backupChange(backup: DeployedBackup, resources: JsonObject): readonly string[] {
+  const { path, wanted, afterMove = "'hybrid backup' takes the first one now" } = backup;
+  const deployed = jobsOf(backup, resources);
   const [first] = deployed;
   if (first === undefined) return [];
   if (wanted === undefined) {
@@ -63,20 +63,20 @@ export function backupChange(
     ];
   }
   const setting = settingOf(wanted, path);
-  const former = formerPlace(first.spec, wanted);
+  const former = formerPlace(first, wanted);
   if (former !== undefined) {
     return [
       `hybrid:${setting}: new backups go to ${wanted.bucket}/${wanted.prefix}. ${afterMove}. Those in ${former} stay until you delete them, and a restore no longer finds them (docs/operate/backups.md#move-the-backups)`,
     ];
   }
-  const days = Math.max(...deployed.map((backup) => backup.days));
+  const days = Math.max(...deployed.map((job) => job.retentionDays));
   if (wanted.retentionDays >= days) return [];
   return [
     `hybrid:${setting}.retentionDays: changes from ${days} to ${wanted.retentionDays}. Older backups are then deleted for good. To keep them, set it to ${days}`,
   ];
 }
 
-const uploadRetention = /--min-age (\d+)(d)/;
+const uploadRetention = /--min-age (\d+)d/;
 
 /** The single settings do not back up all that `hybrid:backup` does. */
 function endOfOneSetting({ backup }: Settings, resources: JsonObject): readonly string[] {
@@ -110,16 +110,14 @@ export function backupWarnings(settings: Settings, resources: JsonObject): reado
     dns.zones.length > 0 && {
       path: "dns.backup",
       wanted: dns.backup,
-      // Up to 0.3.0, the operator took them.
-      jobs: /:GaleraDns\$.*(?:Backup|:CronJob)::/,
-      retention: /(?:"maxRetention":"|--min-age )(\d+)([hd])/,
+      jobs: /:GaleraDns\$.*:CronJob::/,
+      retention: uploadRetention,
     },
     {
       path: "appBackups",
       wanted: appBackups,
-      // Up to 0.3.0, the jobs of the applications deleted.
-      jobs: /:App\$.*:CronJob::.*-backup$|:backup:Server\$.*:CronJob::/,
-      retention: /(?:restic forget [^"]*--keep-within |nretention=)(\d+)(d)/,
+      jobs: /:backup:Server\$.*:CronJob::/,
+      retention: /nretention=(\d+)d/,
     },
   ];
   // Those that follow from `hybrid:backup` have one retention.

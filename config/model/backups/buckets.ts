@@ -16,6 +16,3 @@ export const bucketRepository = (owner: string): string => `${owner}.buckets`;
 
 /** Starts the tags of a backup that name all buckets which its owner had at the time. */
 export const presentTag = "present:";
-
-/** Without those tags, the backups of an owner within this time count as one run. A bucket with only older ones counts as deleted. */
-export const bucketRunMilliseconds = 23 * 3_600_000;

@@ -19,14 +19,14 @@ export const maintenanceName = "maintenance";
 export const repositoryUrl = (name: string, site: Site): string =>
   `rest:http://${serverName(site)}.${backupNamespace}.svc.cluster.local:${serverPort}/${name}/`;
 
-/**
- * Has the repositories, below the prefix. The repositories of 0.2.0 and 0.3.0 are beside it, and no application can
- * have its name.
- */
+/** Has the repositories, below the prefix. No application can have its name. */
 export const repositoriesFolder = "_repositories";
 
 /** Has a file for each repository, with the part of its data that was verified last. */
 export const verifiedFolder = "_verified";
+
+/** A pattern of `case`: restic's exit codes for a folder without a repository, and for a repository of another cluster. */
+export const notOursCodes = "10 | 12";
 
 /** The path of a repository in the bucket. */
 export const repositoryPath = ({ prefix }: Pick<BucketSettings, "prefix">, name: string): string =>

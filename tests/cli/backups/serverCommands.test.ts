@@ -2,10 +2,8 @@ import { readFileSync } from "node:fs";
 import { bucketFiles } from "../../../cli/backups/data/bucketFiles";
 import { leftoverBackups } from "../../../cli/backups/leftovers/backups";
 import { confirmedBackups } from "../../../cli/backups/loss/files";
-import { withOldSnapshots } from "../../../cli/backups/server/oldRepository";
 import type { RunProgram } from "../../../cli/base/machine";
 import { scopeOf } from "../../../cli/commands/backup/scope";
-import { Application } from "../../../cli/stack/cluster/application";
 import { extended } from "../../../cli/stack/context";
 import { noRepository } from "../../../components/backup/client";
 import { maintenanceJob } from "../../../components/backup/pods";
@@ -107,15 +105,6 @@ async function clusterWithServer(sections: object): Promise<BackupCluster> {
   });
   return cluster;
 }
-
-it("unreadable backups of 0.3.0 are an error, unless there are newer ones", async () => {
-  const cluster = await clusterWithServer({ appBackups: bucket });
-  cluster.run = () => '{"repository":"wiki","old":true,"error":"Access Denied"}';
-  const app = new Application(cluster.context(), "wiki", () => undefined);
-  const own = [{ id: "a" }];
-  expect(await withOldSnapshots(app, () => Promise.resolve(own))).toEqual(own);
-  await expect(withOldSnapshots(app, () => Promise.resolve([]))).rejects.toThrow("Access Denied");
-});
 
 describe("a repair", () => {
   /** @returns the cluster, the packs that each Job drops, the deadlines beside the server, and the output */

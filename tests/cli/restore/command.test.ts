@@ -21,6 +21,9 @@ const recovery: Recovery = {
   claims: [],
   databases: [],
   adopted: [],
+  leftOut: [],
+  withSurvivors: [],
+  optedIn: [],
   withoutBackup: [],
 };
 

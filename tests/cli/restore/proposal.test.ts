@@ -20,6 +20,9 @@ const recovery: Recovery = {
   claims: [],
   databases: [],
   adopted: [],
+  leftOut: [],
+  withSurvivors: [],
+  optedIn: [],
   withoutBackup: [],
 };
 const app = (name: string, version = "1.0.0") => ({

@@ -51,6 +51,9 @@ async function start(volumes: readonly JsonObject[] = []) {
   const none = { stores: [], waiting: [], namespaces: [], databases: [], adopted: [] };
   const recovery: Recovery = {
     id: "1",
+    leftOut: [],
+    withSurvivors: [],
+    optedIn: [],
     isNewCluster: false,
     claims,
     volumes,

@@ -49,6 +49,9 @@ const recovery: Recovery = {
   claims: [],
   databases: [],
   adopted: [],
+  leftOut: [],
+  withSurvivors: [],
+  optedIn: [],
   withoutBackup: [],
 };
 

@@ -7,6 +7,7 @@ import {
   copyPodName,
   unfinishedJobError,
 } from "../../../../config/deployed/apps/copyMark";
+import { unmarkedCopyPod } from "../../../../migrations/operations/unmarkedCopy";
 import { markedWorkload } from "../../../backups/data/unfinishedJob";
 import { Workloads } from "../../../backups/data/workloads";
 import { NotYet } from "../../../base/wait";
@@ -15,7 +16,7 @@ import { nameOf } from "../../../stack/cluster/objects";
 import { cleanScript } from "./scripts";
 
 const beatSeconds = 10;
-const podPattern = new RegExp(`^${copyPodName}(-[\\da-f]{8})?$`);
+const podPattern = new RegExp(`^${copyPodName}-[\\da-f]{8}$`);
 
 const textOf = (mark: CopyMark | undefined): string | null =>
   mark ? JSON.stringify(mark, Object.keys(mark).toSorted()) : null;
@@ -138,7 +139,9 @@ export class CopyLock {
   }
 
   async #podNames(): Promise<readonly string[]> {
-    return (await this.app.pods()).map(nameOf).filter((name) => podPattern.test(name));
+    return (await this.app.pods())
+      .map(nameOf)
+      .filter((name) => podPattern.test(name) || name === unmarkedCopyPod);
   }
 
   /** @returns the mark before the change */

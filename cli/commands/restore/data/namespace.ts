@@ -3,6 +3,7 @@ import { isReady } from "../../../../components/kubernetes/readiness";
 import { FixableError } from "../../../../config/base/fixableError";
 import type { PostgresCluster } from "../../../../config/base/kubernetes/kinds/cloudNativePg";
 import { messageOf } from "../../../../config/base/messageOf";
+import { lostClaimsAmong, PartBackups } from "../../../../migrations/operations/restorePlan";
 import { claimHolder } from "../../../backups/data/claims/claimHolder";
 import { dumpHolder } from "../../../backups/data/claims/dumpHolder";
 import { ClaimJobs } from "../../../backups/data/claims/jobs";
@@ -24,7 +25,7 @@ import {
 import { volumeHolder } from "../../../backups/volumes/volumes";
 import { LostFilesError } from "../../../backups/volumes/writeFiles";
 import { claimsOfCronJob, JobGoesOnError } from "../../../stack/cluster/job";
-import { nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
+import { nameOf, namespaceOf } from "../../../stack/cluster/objects";
 import { waitUntil } from "../../../stack/cluster/waits";
 import { createClaim } from "../../../backups/recovery/hold";
 import { shareOfPart } from "../../../backups/recovery/sharedExport";
@@ -44,8 +45,7 @@ interface Source {
 
 /** Brings back the data of one namespace, whose pods are held back. Each step can be repeated. */
 export class NamespaceRestore {
-  /** The backup that gives the time of the other parts. */
-  #anchor: Backup | undefined;
+  readonly #backups: PartBackups<Backup>;
   /** The parts that are written without their damaged files. They stay unfinished, so the next run tries again. */
   readonly #losses = new Map<LostPart, readonly string[]>();
 
@@ -56,7 +56,13 @@ export class NamespaceRestore {
     private readonly waiting: Waiting,
     private readonly log: Log,
     private readonly inTurn: (work: () => Promise<void>) => Promise<void>,
-  ) {}
+  ) {
+    this.#backups = new PartBackups(waiting.isMatched, {
+      last: (backups) => lastUntil(backups, record.recovery.at),
+      nearest: nearestBackup,
+      timeText,
+    });
+  }
 
   /** Creates what holds the data, unless the program has. @returns what the owner must know */
   public async createObjects(): Promise<readonly string[]> {
@@ -112,9 +118,8 @@ export class NamespaceRestore {
     const { log } = this;
     const { survives, isShared } = part;
     const title = part.moved ? partTitle(part) : titleOf(holder);
-    const backup = part.backup ?? (await this.#backupOf(part, holder));
+    const backup = await this.#backupOf(part, holder);
     if (backup === undefined) return [`${title}: had no backup`];
-    this.#anchor ??= backup;
     const another = part.moved
       ? `skip ${holder.owner}: only its former place can get another backup`
       : `choose another from 'hybrid backups ${holder.owner}': hybrid app restore ${holder.owner} --at <id> ${isShared ? `--volume ${part.name ?? ""}` : "--replace --all"}`;
@@ -165,20 +170,14 @@ export class NamespaceRestore {
     return [`${title}: restored from ${shortId(backup.id)} of ${timeText(backup.time)}${lack}`];
   }
 
-  /** For a plan of an earlier release. Undefined for a bucket of a tenant that is newer than its last backup. */
-  async #backupOf(part: LostPart, holder: Holder): Promise<Backup | undefined> {
-    const { at } = this.record.recovery;
-    const anchor = this.waiting.isMatched ? this.#anchor : undefined;
-    const { time } = anchor ?? part;
-    if (holder.isContinuous) return { id: time, time };
-    const backups = await confirmedBackups(this.context, holder, this.log);
-    const backup = anchor ? nearestBackup(backups, anchor) : lastUntil(backups, at);
-    if (backup !== undefined || (holder.kind === "bucket" && holder.name && backups.length === 0))
-      return backup;
-    throw new FixableError(
-      `${titleOf(holder)}: expected the backup of ${timeText(part.time)}, got none`,
-      `check the bucket, or restore another: hybrid app restore ${holder.owner} --at <id> --replace --all`,
-    );
+  #backupOf(part: LostPart, holder: Holder): Promise<Backup | undefined> {
+    return this.#backups.of(part, {
+      owner: holder.owner,
+      title: titleOf(holder),
+      isContinuous: holder.isContinuous === true,
+      isNamedBucket: holder.kind === "bucket" && Boolean(holder.name),
+      list: () => confirmedBackups(this.context, holder, this.log),
+    });
   }
 
   async #sourcesOf(part: LostPart): Promise<readonly Source[]> {
@@ -234,7 +233,7 @@ export class NamespaceRestore {
     }
   }
 
-  /** @param planned the claims to write; a plan of 0.4.0 names none */
+  /** @param planned the claims to write */
   async #volumes(planned?: readonly string[]): Promise<readonly Source[]> {
     const { context } = this;
     const { recovery } = this.record;
@@ -248,9 +247,8 @@ export class NamespaceRestore {
         "correct the other failures first",
       );
     }
-    const lost = recovery.claims.map(({ object }) => qualifiedName(object));
     const all = claimsOfCronJob(template);
-    const volumes = planned ?? all.filter((claim) => lost.includes(`${name}/${claim}`));
+    const volumes = planned ?? lostClaimsAmong(all, name, recovery);
     const dropped = volumes.filter((claim) => !all.includes(claim));
     if (dropped.length > 0) {
       throw new FixableError(

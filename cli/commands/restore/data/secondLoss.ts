@@ -103,10 +103,10 @@ export function withUnfinished(
     stores: uniqueBy([...stores, ...next.stores], ({ name }) => name),
     waiting: joined,
     // A disk that the first restore has created is no survivor.
-    withSurvivors: (next.withSurvivors ?? []).filter(
+    withSurvivors: next.withSurvivors.filter(
       (name) =>
         waiting.every((namespace) => namespace.name !== name) ||
-        earlier.withSurvivors?.includes(name),
+        earlier.withSurvivors.includes(name),
     ),
     namespaces: withWaiting(earlier.namespaces, next.namespaces),
     // A cluster that survives replaces the volumes of these claims, and that of the export must stay.
@@ -116,6 +116,6 @@ export function withUnfinished(
     ),
     databases: withWaiting(earlier.databases, next.databases),
     withoutBackup: [...new Set([...earlier.withoutBackup, ...next.withoutBackup])],
-    optedIn: [...new Set([...(earlier.optedIn ?? []), ...(next.optedIn ?? [])])],
+    optedIn: [...new Set([...earlier.optedIn, ...next.optedIn])],
   };
 }

@@ -1,4 +1,5 @@
 import { FixableError } from "../../../../config/base/fixableError";
+import { reachedTimeOf } from "../../../../migrations/operations/restorePlan";
 import type { Backup } from "../../../backups/data/holder";
 import { secondsText, timeText } from "../../../backups/data/text";
 import { lastUntil } from "../../../backups/loss/files";
@@ -39,8 +40,7 @@ export async function currentBackup(
     return { store, backup, notes: [] };
   const step = `offered.${name}.${Date.parse(time)}`;
   if (store.isContinuous) {
-    // A plan of an earlier release has the time of the last upload, and no target.
-    const isEarly = gap !== undefined || (planned.target !== undefined && time < planned.time);
+    const isEarly = gap !== undefined || time < (reachedTimeOf(planned) ?? time);
     const isLate = time > planned.time && Date.parse(time) > Date.parse(until ?? time);
     if ((isEarly || isLate) && !record.has(step)) await acceptEarlyEnd(title, backup, confirm);
     await record.finish(step);
