@@ -57,6 +57,7 @@ export const programLinks: readonly string[] = [
   "components",
   "features",
   "config",
+  "migrations",
   "tools",
   "node_modules",
   "package.json",
