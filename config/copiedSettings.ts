@@ -1,15 +1,17 @@
 import { checks } from "./checks";
-import { toleranceOfRun, withTolerance } from "./checks/common/tolerance";
+import { judgeFindings } from "./checks/common/judgeFindings";
+import { judgingOfRun } from "./judgingOfRun";
+import { formatProblem } from "./problems/configError";
+import type { Finding } from "./problems/finding";
 import { featureListOf } from "./model/apps/inCode";
 import { fixInCode } from "./problems/printedFix";
+import { textFix } from "./problems/fix";
 import { isError, parsePath, remedyOf } from "./problems/problem";
-import type { Problem, ResourcePattern } from "./problems/problem";
-import { resourceType } from "./base/pulumi/resourceTypes";
+import type { Problem } from "./problems/problem";
 import type { Settings } from "./sections/settings";
 import { schemaProblems } from "./checks/input/schemaProblems";
-import { exportedResources } from "./base/pulumi/stackState";
 import { coreSections } from "./validate";
-import { textOrEmpty, toStrings, valueAt, valueAtPath } from "./base/values";
+import { textOrEmpty, valueAt, valueAtPath } from "./base/values";
 import { ofRun } from "./base/pulumi/run";
 import { warn } from "./problems/wording";
 
@@ -34,15 +36,17 @@ export function rememberValid(settings: Settings): Settings {
   return settings;
 }
 
-/** Earlier releases deployed any copy. The state records `adminCidrs`, and may have any other fault. */
-function deployedWith(settings: Settings, path: string): readonly ResourcePattern[] {
-  const name = textOrEmpty(valueAt(settings, "cluster", "name"));
-  const value = path.startsWith("network.adminCidrs") && valueAtPath(settings, parsePath(path));
-  return [[`${resourceType.hybridCluster}::`, name, ...(value ? toStrings([value].flat()) : [])]];
+/** Its subject is the path, with the name of each entry of a list in the place of its index. */
+function findingOfCopy(settings: Settings, path: string): Finding {
+  const subject = path.replaceAll(/\[\d+\]/g, (index, offset: number) => {
+    const entry = valueAtPath(settings, parsePath(path.slice(0, offset) + index));
+    return `[${textOrEmpty(typeof entry === "string" ? entry : valueAt(entry, "name"))}]`;
+  });
+  return { name: "changed-settings-are-valid", subject: `settings.${subject}` };
 }
 
 /**
- * The problems of a changed copy of validated settings. It prints those that may be deployed as warnings.
+ * The problems of a changed copy of validated settings. Each is a finding, so this prints it as a warning in a repair.
  *
  * @param isWhole false for the sections of one component. The others are then those of its cluster
  */
@@ -66,15 +70,15 @@ export function copyProblems(copy: Partial<Settings>, isWhole: boolean): readonl
   const isChanged = (section: string): boolean =>
     given.some(([key, json]) => key === section && nearest?.sections.get(key) !== json);
   const refused = (problems: readonly Problem[]): readonly Problem[] => {
-    const found = withTolerance(
+    const found = judgeFindings(
       problems
         .filter(({ isWarning, path }) => !isWarning || isChanged(String(parsePath(path)[0])))
-        .map((problem) => ({ deployedAs: deployedWith(settings, problem.path), ...problem })),
-      toleranceOfRun(exportedResources),
+        .map((problem) => ({ finding: findingOfCopy(settings, problem.path), ...problem })),
+      judgingOfRun(),
     );
     for (const problem of found.filter(({ isWarning }) => isWarning)) {
       const fix = fixInCode(remedyOf(problem), (path) => `settings.${path}`);
-      void warn(`settings.${problem.path}: ${problem.message}. Fix: ${fix}`);
+      void warn(formatProblem({ ...problem, label: `settings.${problem.path}`, ...textFix(fix) }));
     }
     return found.filter(isError);
   };

@@ -27,10 +27,11 @@ export function joinProblems(
     stack,
     file,
   }: { readonly stack: string | undefined; readonly file: ParsedStackFile | undefined },
-  warn: (message: string) => void,
+  warn: (message: string, problem: Problem) => void,
 ): readonly Problem[] {
   const all = [...(file?.problems ?? []), ...problems];
-  for (const problem of all) if (problem.isWarning) warn(formatProblem(problem, stack, file));
+  for (const problem of all)
+    if (problem.isWarning) warn(formatProblem(problem, stack, file), problem);
   const visible = all.filter(isError);
   const errors = file === undefined ? visible : withRenamedKeys(visible, stack, file);
   // A second fix for a removed entry would change the entry after it.

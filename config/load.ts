@@ -3,11 +3,12 @@ import * as pulumi from "@pulumi/pulumi";
 import { withAbsentKey } from "./sections/absentKeys";
 import { loadedFeatures } from "./model/apps/inCode";
 import { withKeptVersions } from "./deployed/apps/keptVersions";
+import { upgradeVariable } from "./base/pulumi/repairRun";
 import { restoredImages } from "./base/pulumi/restoreRun";
 import { storedSecretKeys } from "./model/apps/storedSecrets";
 import type { PartialSettings } from "./checks/common/check";
 import { dnsTokenProblems } from "./checks/dns/provider";
-import { toleranceOfRun } from "./checks/common/tolerance";
+import { judgingOfRun } from "./judgingOfRun";
 import { ConfigError } from "./problems/configError";
 import { joinProblems } from "./joinProblems";
 import { encryptionWarnings, hideEncrypted } from "./file/encryptedSettings";
@@ -43,7 +44,7 @@ import { shortKey, namespace } from "./file/stackKeys";
 import { exportedResources } from "./base/pulumi/stackState";
 import { parseSection } from "./file/stackText";
 import type { ParsedStackFile } from "./file/parsedStackFile";
-import { type HeldVersions, parseHeldVersions, upgradeVariable } from "./deployed/state/upgradeRun";
+import { type HeldVersions, parseHeldVersions } from "./deployed/state/upgradeRun";
 import { coreSections, validate } from "./validate";
 import { validParts } from "./sections/values/validParts";
 import { rememberValid } from "./copiedSettings";
@@ -178,7 +179,7 @@ function readConfig(
       ofState.push(...problems);
     }
   }
-  const validated = validate(sections, features, undefined, toleranceOfRun(exportedResources));
+  const validated = validate(sections, features, undefined, judgingOfRun());
   const { settings, problems: settingProblems, warnings } = validated;
   const valid = validParts(stackSchemaOf(features).core, coreSections(sections));
   const enabled = enabledFeatures(sections, features);

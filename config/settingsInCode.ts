@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
-import { toleranceOfRun } from "./checks/common/tolerance";
+import { judgingOfRun } from "./judgingOfRun";
 import { ConfigError } from "./problems/configError";
 import { joinProblems } from "./joinProblems";
 import { withDeployedVersions } from "./deployed/state/versions";
@@ -118,8 +118,7 @@ export function validatedSettings(given: ClusterSettings | Settings): Settings {
       (resource) => valueAt(resource, "inputs", "cluster", "name") === name,
     );
   sections["cluster"] = withDeployedVersions(sections["cluster"], stack, resourcesOfCluster, warn);
-  const tolerates = toleranceOfRun(exportedResources);
-  const { settings, problems, warnings } = validate(sections, undefined, undefined, tolerates);
+  const { settings, problems, warnings } = validate(sections, undefined, undefined, judgingOfRun());
   const found = locate([...warnings, ...problems, ...placeholdersOfRun(settings ?? {})]);
   const errors = joinProblems(found, { stack, file: undefined }, (text) => void warn(text));
   if (settings === undefined || errors.length > 0) throw new ConfigError(errors, stack);

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Check } from "./checks/common/check";
-import { type Tolerance, tolerateAll, tolerateDeployed } from "./checks/common/tolerance";
+import type { Judging } from "./checks/common/judgeFindings";
 import { ConfigError } from "./problems/configError";
 import { joinProblems } from "./joinProblems";
 import { withDeployedDatabases } from "../migrations/state/databases";
@@ -31,24 +31,27 @@ const notDecrypted = (path: string): Problem => ({
  * @param features default: only the sections of the core are valid
  * @param readState default: the stack is new
  * @param checks default: all
- * @param tolerates default: the faults that the state has
+ * @param judging default: a deployment
  * @throws ConfigError with all problems of the file
  */
 export function parseSettings(
   text: string,
   stack?: string,
-  warn: (message: string) => void = () => undefined,
+  warn: (message: string, problem: Problem) => void = () => undefined,
   directory: string = projectDirectory(),
   features?: Features,
   readState: ReadState = () => [],
   checks?: readonly Check[],
-  tolerates: Tolerance = tolerateDeployed(readState),
+  judging: Judging = {},
 ): Settings {
   const file = parseStackFile(text, features);
   const { sections, locate } = withFilesBeside(directory, file.sections);
   const deployed =
     features === undefined ? sections : withDeployedDatabases(sections, readState).sections;
-  const { settings, problems, warnings } = validate(deployed, features, checks, tolerates);
+  const { settings, problems, warnings } = validate(deployed, features, checks, {
+    readState,
+    ...judging,
+  });
   const encrypted = encryptedPaths(file).map((path) => z.core.toDotPath(path));
   const causes = new Set(
     problems.map(
@@ -83,7 +86,7 @@ export const loadSettings = (root: string, stack: string, features?: Features): 
     features,
     stateReader(stack, root),
     undefined,
-    tolerateAll,
+    { goesOn: true },
   );
 
 /** @deprecated Use `loadSettings`. */

@@ -1,6 +1,6 @@
 import { checks as allChecks } from "./checks";
 import type { Check, PartialSettings } from "./checks/common/check";
-import type { Tolerance } from "./checks/common/tolerance";
+import type { Judging } from "./checks/common/judgeFindings";
 import { withMarkedValues } from "./checks/input/markedValues";
 import { vendorKeys } from "./checks/nodes/machines";
 import { checkSections, checkSettings, type Rules } from "./checks/passes";
@@ -14,6 +14,7 @@ import { planSettings, resolveSettings } from "./model/settings";
 import { isError, type Problem } from "./problems/problem";
 import { withSettledFixes } from "./problems/settledFixes";
 import { withAbsentHome } from "./sections/absentKeys";
+import { exemptionsIn } from "./sections/policy";
 import type { CoreSettings, Settings } from "./sections/settings";
 import { stackSchemaOf } from "./sections/stackSchema";
 import { cleanForm } from "./sections/values/cleanForm";
@@ -68,15 +69,16 @@ function evaluate(
  * Validates the settings of a stack file against the schema and all checks.
  *
  * @param features default: only the sections of the core are valid
- * @param tolerates default: the stack is new
+ * @param judging default: a deployment of a new stack, with the exemptions of `input`
  */
 export function validate(
   input: Sections,
   features?: Features,
   checks: readonly Check[] = allChecks,
-  tolerates?: Tolerance,
+  judging: Judging = {},
 ): ValidationResult {
-  const rules = { features, checks, tolerates };
+  const exemptions = exemptionsIn(input["policy"]);
+  const rules = { features, checks, judging: { exemptions, ...judging } };
   const { found: evaluated, settings } = evaluate(input, rules);
   const found = withMarkedValues(input["apps"], evaluated);
   const problems = found.filter(isError);

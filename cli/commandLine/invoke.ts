@@ -75,7 +75,6 @@ function invocationOf(
     atEnd,
     rewritesStackFile: definition.rewritesStackFile,
     ignoresCapacity: definition.ignoresCapacity,
-    deploysEdits: definition.deploysEdits,
     isVerbose: options["verbose"] === true,
     printsJson: definition.printsReport ?? options["json"] === true,
   };

@@ -1,3 +1,4 @@
+import type { StandingFinding } from "./findings";
 import type { PulumiCli } from "../../config/base/pulumi/cli";
 import type { Settings } from "../../config/sections/settings";
 import type { Needs } from "../base/command/definition";
@@ -27,6 +28,8 @@ export interface StackContext {
   readonly now: Date;
   /** The validated stack file. A copy by `...` reads it, and `extended` does not. @throws ConfigError */
   readonly settings: Settings;
+  /** Those of the checks, which stop only a deployment. None if the stack file is invalid. */
+  readonly findings: readonly StandingFinding[];
   /** Decrypted secrets of the stack by key, without namespace. @throws UnavailableError */
   readonly secrets: () => Promise<Readonly<Record<string, string>>>;
   readonly state: StackState;

@@ -16,6 +16,7 @@ import { routeOfFiles } from "./cluster/identity";
 import { openAdministrator } from "./cluster/openAdministrator";
 import type { StackContext } from "./context";
 import { decryptedSecrets } from "./decryptedSecrets";
+import type { StandingFinding } from "./findings";
 import { preparePassphrase } from "./passphrase";
 import { refuseLab } from "./refuseLab";
 import { readSettings } from "./settings";
@@ -30,7 +31,6 @@ export interface ContextRequest extends Pick<
 > {
   readonly rewritesStackFile?: boolean | undefined;
   readonly ignoresCapacity?: boolean | undefined;
-  readonly deploysEdits?: boolean | undefined;
   readonly isVerbose?: boolean;
   readonly printsJson?: boolean;
 }
@@ -68,10 +68,12 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
       }),
   );
   const state = new StackState(pulumi, request);
+  const findings: StandingFinding[] = [];
   const settings = once(() =>
     readSettings(directory, stack, {
       ...request,
       warn: terminal.warn,
+      onFinding: (finding) => findings.push(finding),
       readState: state.resourcesNow,
     }),
   );
@@ -101,6 +103,15 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
     now: new Date(),
     get settings() {
       return settings();
+    },
+    get findings() {
+      try {
+        settings();
+        return findings;
+      } catch {
+        // `settings` throws it again, for a command that needs them.
+        return [];
+      }
     },
     secrets: once(() => decryptedSecrets(context)),
     state,

@@ -1,14 +1,14 @@
 import path from "node:path";
 import { checks, checksWithoutCapacity } from "../../config/checks";
-import { tolerateAll, tolerateDeployed } from "../../config/checks/common/tolerance";
-import { ConfigError, formatProblem } from "../../config/problems/configError";
 import { type ReadState, stateReader } from "../../config/base/pulumi/cli";
 import { decryptSettings } from "../../config/file/encryptedSettings";
 import { refuseMisreadValues } from "../../config/file/rewriteGuard";
+import { isPassedFinding } from "../../config/checks/common/judgeFindings";
 import type { Settings } from "../../config/sections/settings";
 import { readStackFile } from "../../config/file/stackFile";
 import { parseSettings } from "../../config/stackSettings";
 import { features } from "../../features";
+import type { StandingFinding } from "./findings";
 
 const ignore = (): void => undefined;
 
@@ -16,12 +16,12 @@ export interface SettingsOptions {
   /** The engine runs next, which reports the warnings itself, and can rewrite the file. */
   readonly rewritesStackFile?: boolean | undefined;
   readonly ignoresCapacity?: boolean | undefined;
-  readonly deploysEdits?: boolean | undefined;
   readonly warn?: (message: string) => void;
+  readonly onFinding?: (finding: StandingFinding) => void;
   readonly readState?: ReadState;
 }
 
-/** The settings of a stack file. @throws ConfigError */
+/** The settings of a stack file. A finding is only a warning here. @throws ConfigError */
 export function readSettings(
   directory: string,
   stack: string,
@@ -30,8 +30,8 @@ export function readSettings(
   const {
     rewritesStackFile,
     ignoresCapacity,
-    deploysEdits,
     warn,
+    onFinding,
     readState = stateReader(stack, directory),
   } = options;
   const written = readStackFile(directory, stack);
@@ -41,26 +41,14 @@ export function readSettings(
   return parseSettings(
     decryptSettings(directory, stack, written, features),
     stack,
-    rewritesStackFile ? ignore : warn,
+    (text, problem) => {
+      if (isPassedFinding(problem)) onFinding?.({ problem, text });
+      if (!rewritesStackFile) warn?.(text);
+    },
     directory,
     features,
     readState,
     ignoresCapacity ? checksWithoutCapacity : checks,
-    deploysEdits ? tolerateDeployed(readState) : tolerateAll,
+    { goesOn: true },
   );
-}
-
-/** For a command that deploys a stack file in any case: a warning for each problem at which `hybrid up` would stop. */
-export function undeployedFaults(
-  directory: string,
-  stack: string,
-  readState: ReadState,
-): readonly string[] {
-  try {
-    readSettings(directory, stack, { deploysEdits: true, readState });
-    return [];
-  } catch (error) {
-    if (!(error instanceof ConfigError)) throw error;
-    return error.problems.map((problem) => `warning: ${formatProblem(problem, stack)}`);
-  }
 }

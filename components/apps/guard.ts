@@ -4,7 +4,8 @@ import { isRestore } from "../../config/base/pulumi/restoreRun";
 import { checks } from "../../config/checks";
 import { completeAppsOf, duplicates } from "../../config/checks/common/appEntries";
 import type { PartialSettings } from "../../config/checks/common/check";
-import { toleranceOfRun, withTolerance } from "../../config/checks/common/tolerance";
+import { judgeFindings } from "../../config/checks/common/judgeFindings";
+import { judgingOfRun } from "../../config/judgingOfRun";
 import { ConfigError, formatProblem } from "../../config/problems/configError";
 import { editFix, textFix } from "../../config/problems/fix";
 import {
@@ -22,7 +23,7 @@ import { asGuardRefusal, guardRun, refuse } from "../../config/problems/refusal"
 import { keyName, warn } from "../../config/problems/wording";
 import { replacedNode } from "../../config/base/pulumi/replaceRun";
 import type { Settings } from "../../config/sections/settings";
-import { deployedResources, exportedResources } from "../../config/base/pulumi/stackState";
+import { deployedResources } from "../../config/base/pulumi/stackState";
 import { movedShareWarnings } from "../platform/shareLinks";
 import { publishedPorts } from "../gateway/publishedPorts";
 import { allDeclared, declarationsOf, withAppsInCode } from "../routing/declarations";
@@ -115,8 +116,8 @@ async function checkApps(settings: Settings, refusesOnlyData = false): Promise<v
       : []
   ).map(named);
   const found = inCode.length > 0 ? checks.flatMap((check) => check(all)) : [];
-  const ofChecks = withTolerance(found, toleranceOfRun(exportedResources));
-  const tolerated = ofChecks.filter((problem) => !found.includes(problem)).map(named);
+  const ofChecks = judgeFindings(found.filter(isError), judgingOfRun());
+  const passed = ofChecks.filter(({ isWarning }) => isWarning).map(named);
   const problems = [
     ...[...ofChecks.filter(isError), ...closedPorts(settings, inCode)].map(named),
     ...ofData,
@@ -128,11 +129,14 @@ async function checkApps(settings: Settings, refusesOnlyData = false): Promise<v
   const lacks =
     problems.length > 0
       ? []
-      : resolved.flatMap((resolvedApp) => lackProblems(resolvedApp, resources));
+      : judgeFindings(
+          resolved.flatMap((resolvedApp) => lackProblems(resolvedApp, resources)),
+          judgingOfRun(),
+        );
   problems.push(...lacks.filter(isError));
   const refused = refusesOnlyData ? ofData : problems;
   const warnings = [
-    ...[...problems, ...tolerated]
+    ...[...problems, ...passed]
       .filter((problem) => !refused.includes(problem))
       .map((problem) => formatProblem(problem, pulumi.getStack())),
     ...lacks.filter(({ isWarning }) => isWarning).map(lackText),

@@ -1,12 +1,12 @@
 import type { AppInCode } from "../../config/model/apps/inCode";
 import { textFix } from "../../config/problems/fix";
-import { type JsonObject, objectAt } from "../../config/base/json";
+import type { JsonObject } from "../../config/base/json";
 import type { Problem } from "../../config/problems/problem";
-import { appsInState, secretsInState } from "./deployedApps";
+import { secretsInState } from "./deployedApps";
 
 /**
- * Refuses an application in TypeScript that would get more in the stack file. One that already runs without it
- * gets a warning. So does each in a stack without a cluster, such as an offline preview or a rebuild.
+ * Refuses an application in TypeScript that would get more in the stack file. That is a finding, unless it would
+ * lose a Secret that it has.
  *
  * @param resources of the state
  */
@@ -14,15 +14,6 @@ export function lackProblems(
   { app: { name }, lacks }: AppInCode,
   resources: JsonObject,
 ): readonly Problem[] {
-  const hasCluster = Object.keys(resources).some((urn) =>
-    urn.includes("kubernetes:core/v1:Namespace::"),
-  );
-  // The repetition of a first run must pass too.
-  const hasEnded = Object.entries(resources).some(
-    ([urn, resource]) =>
-      urn.includes("::pulumi:pulumi:Stack::") && "kubeconfig" in objectAt(resource, "outputs"),
-  );
-  const isNew = hasCluster && hasEnded && !appsInState(resources).some((app) => app.name === name);
   return lacks.map(({ key, feature, secrets }): Problem => {
     const reason = `hybrid:${feature} serves only the entries of hybrid:apps`;
     if (key === undefined) {
@@ -44,7 +35,8 @@ export function lackProblems(
       ...textFix(
         `move the application to hybrid:apps, or set '${key}: false' in your TypeScript code`,
       ),
-      ...(!isNew && !isLost && { isWarning: true }),
+      // The fix changes nothing that runs, so it needs no exemption.
+      ...(!isLost && { finding: { name: "apps-in-code-lack-nothing" } }),
     };
   });
 }

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { checks } from "../../config/checks";
-import { toleranceOfRun, withTolerance } from "../../config/checks/common/tolerance";
+import { judgeFindings } from "../../config/checks/common/judgeFindings";
+import { judgingOfRun } from "../../config/judgingOfRun";
 import { cleanArguments } from "../../config/sections/values/cleanForm";
 import { formatProblem } from "../../config/problems/configError";
 import { textFix } from "../../config/problems/fix";
@@ -9,7 +10,7 @@ import { belowNode, deployedNodes } from "../../config/deployed/state/nodes";
 import { nodeChanges } from "../../config/deployed/changes/nodeChanges";
 import { hasVendor, vendorOf } from "../../config/model/nodes/topology";
 import { fixInCode } from "../../config/problems/printedFix";
-import { type Problem, remedyOf } from "../../config/problems/problem";
+import { isError, type Problem, remedyOf } from "../../config/problems/problem";
 import { asGuardRefusal, guardRun } from "../../config/problems/refusal";
 import { keyName, warn } from "../../config/problems/wording";
 import { replacedNode } from "../../config/base/pulumi/replaceRun";
@@ -17,7 +18,7 @@ import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import type { NodeSettings, Settings } from "../../config/sections/settings";
 import { schemaProblems } from "../../config/checks/input/schemaProblems";
 import { lateValues, throwProblems, type WrittenNode } from "../../config/settingsInCode";
-import { deployedResources, exportedResources } from "../../config/base/pulumi/stackState";
+import { deployedResources } from "../../config/base/pulumi/stackState";
 import type { JsonObject } from "../../config/base/json";
 import { claimNames } from "./defaults";
 
@@ -38,11 +39,11 @@ function ofEntry(problems: readonly Problem[], index: number): readonly Problem[
   const nameOf = (path: string): string =>
     path.startsWith(entry) ? `node${path.slice(entry.length)}` : keyName(path);
   return problems
-    .filter(({ path, isWarning }) => path.startsWith(entry) && !isWarning)
+    .filter(({ path }) => path.startsWith(entry))
     .map(({ path, message, ...others }) => {
       const fix = fixInCode(remedyOf(others), nameOf);
       const note = (message + fix).includes(entry) ? ` (${entry} is the argument 'node')` : "";
-      return { path, label: nameOf(path), message, ...textFix(fix + note) };
+      return { ...others, path, label: nameOf(path), message, ...textFix(fix + note) };
     });
 }
 
@@ -57,14 +58,15 @@ export function checkedWorkerArgs<Args>(
 
   const withWorker = { ...settings, nodes: [...settings.nodes, node] };
   const index = settings.nodes.length;
-  const problems = checks.flatMap((check) => check(withWorker));
-  throwProblems(ofEntry(withTolerance(problems, toleranceOfRun(exportedResources)), index));
-  for (const tolerated of ofEntry(problems, index)) void warn(formatProblem(tolerated));
+  const found = ofEntry(checks.flatMap((check) => check(withWorker)).filter(isError), index);
+  const problems = judgeFindings(found, judgingOfRun());
+  throwProblems(problems.filter(isError));
+  for (const problem of problems) void warn(formatProblem(problem));
 
   const stateCheck = deployedResources().then((resources) => {
     const deployed = nodesBelowAnyParent(resources);
     if (replacedNode() === node.name) return;
-    throwProblems(ofEntry(nodeChanges(withWorker, deployed), index));
+    throwProblems(ofEntry(nodeChanges(withWorker, deployed).filter(isError), index));
   });
   void guardRun(stateCheck.catch(asGuardRefusal));
   return cluster.workerArgs(node, address);

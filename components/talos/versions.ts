@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { kubernetesImages } from "../../catalog/images";
 import { printedChange } from "../../config/problems/printedFix";
 import { type Json, textAt } from "../../config/base/json";
@@ -39,6 +40,14 @@ export const heldVersionPatches = (role: Role, held: HeldVersions = {}): readonl
       [section]: { [name]: { image: `${kubernetesImages[name]}:${version}` } },
     }));
   });
+
+/** Whether a patch is one of `heldVersionPatches`, with any version. */
+export function isHeldVersionPatch(patch: unknown): boolean {
+  const [, version] = /:(v[^":]+)"/.exec(JSON.stringify(patch)) ?? [];
+  if (version === undefined) return false;
+  const held = Object.fromEntries(kubernetesParts.map((part) => [part, version]));
+  return heldVersionPatches("controlplane", held).some((own) => isDeepStrictEqual(own, patch));
+}
 
 const guarded = [
   ["cluster.talosVersion", "machine", "install"],

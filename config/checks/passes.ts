@@ -7,7 +7,7 @@ import {
 import type { Features } from "../model/features/feature";
 import { isError, type Problem } from "../problems/problem";
 import type { Check, PartialSettings } from "./common/check";
-import { type Tolerance, withTolerance } from "./common/tolerance";
+import { type Judging, judgeFindings } from "./common/judgeFindings";
 import { schemaProblems } from "./input/schemaProblems";
 import { unreadMetrics } from "./input/unreadKeys";
 import { featureHelmValues } from "./platform/helmValues";
@@ -19,7 +19,7 @@ import { unknownServerTypes } from "./sizing/serverLocations";
 export interface Rules {
   readonly features: Features | undefined;
   readonly checks: readonly Check[];
-  readonly tolerates: Tolerance | undefined;
+  readonly judging: Judging;
 }
 
 interface CheckedSections {
@@ -35,7 +35,7 @@ export function checkSections(
   ofVendors: readonly Problem[],
   valid: PartialSettings,
   enabled: readonly EnabledFeature[],
-  { features, tolerates }: Rules,
+  { features, judging }: Rules,
 ): CheckedSections {
   const ofTypes = unknownServerTypes(valid, input);
   const ofSchema = schemaProblems(withRequestedSections(input, features), features)
@@ -43,7 +43,7 @@ export function checkSections(
     .concat(ofVendors)
     .map((problem) => ofTypes.find(({ path }) => path === problem.path) ?? problem);
   const own = enabled.map((feature) =>
-    withTolerance(ownProblems(feature, valid, enabled), tolerates),
+    judgeFindings(ownProblems(feature, valid, enabled), judging),
   );
   return {
     ofSchema,
@@ -57,15 +57,16 @@ export function checkSettings(
   settings: PartialSettings,
   { ofSchema, ofFeatures }: CheckedSections,
   enabled: readonly EnabledFeature[],
-  { features, checks, tolerates }: Rules,
+  { features, checks, judging }: Rules,
 ): readonly Problem[] {
   // The checks see an invalid GPU as missing.
   const isOfInvalidGpu = ({ path }: Problem): boolean =>
     path === "inference.hostname" &&
     ofSchema.some((problem) => /^nodes\[\d+]\.gpu$/.test(problem.path));
+  const ofChecks = checks.flatMap((check) => check(settings));
   const found = [
     ...ofSchema,
-    ...checks.flatMap((check) => check(settings)).filter((problem) => !isOfInvalidGpu(problem)),
+    ...judgeFindings(ofChecks, judging).filter((problem) => !isOfInvalidGpu(problem)),
     ...featureHelmValues(settings, enabled, features),
     ...(enabled.some(({ feature }) => feature.scrapesApps) ? [] : unreadMetrics(settings)),
     // An invalid value is not missing.
@@ -76,8 +77,5 @@ export function checkSettings(
     ...ofFeatures,
   ];
   const ofPlans = settings.features?.flatMap(({ plan }) => plan.warnings ?? []) ?? [];
-  return [
-    ...withTolerance(found, tolerates),
-    ...ofPlans.map((problem): Problem => ({ ...problem, isWarning: true })),
-  ];
+  return [...found, ...ofPlans.map((problem): Problem => ({ ...problem, isWarning: true }))];
 }

@@ -1,4 +1,5 @@
 import { RunError } from "../base/pulumi/runError";
+import { findingLines } from "./finding";
 import type { Change, Remedy } from "./fix";
 import { printedEdit, printedFix, printsCommand } from "./printedFix";
 import { type Problem, remedyOf } from "./problem";
@@ -20,7 +21,9 @@ export function formatProblem(
 ): string {
   const label = problem.label ?? keyName(problem.path);
   const message = withoutDecrypted(problem.message);
-  const withFix = (fix: string): string => `${label}: ${message}\n    fix: ${fix}`;
+  const ofFinding = problem.finding ? findingLines(problem.finding).map(withoutDecrypted) : [];
+  const withFix = (fix: string): string =>
+    [`${label}: ${message}`, `fix: ${fix}`, ...ofFinding].join("\n    ");
 
   // The usual fix can contain the corrected value, and would store it in clear.
   const hidesValue = isDecrypted(problem.path) && message.includes(secretMask);

@@ -5,6 +5,8 @@
 export const findingNames = [
   "backups-leave-the-cluster",
   "bucket-endpoints-omit-the-bucket",
+  "bucket-endpoints-omit-credentials",
+  "changed-settings-are-valid",
   "cnames-stand-alone",
   "databases-are-not-on-shares",
   "devices-are-not-directories",

@@ -1,9 +1,7 @@
+import type { Finding } from "./finding";
 import { type Remedy, remedyText } from "./fix";
 import { remedyIn } from "./untypedFix";
 import { withoutDecrypted } from "./decrypted";
-
-/** A resource in the state: a part of its URN, then whole strings in its plain inputs, or patterns for their JSON. */
-export type ResourcePattern = readonly [urnPart: string, ...values: (string | RegExp)[]];
 
 /** A problem in the stack file. */
 export interface Problem {
@@ -29,11 +27,8 @@ export interface Problem {
   readonly isMisread?: true;
   /** The setting may be intended. It is reported, and does not stop a command. */
   readonly isWarning?: true;
-  /**
-   * Set if an earlier release accepted the setting: the resources that a state has once the fault is deployed.
-   * The problem then stops only a deployment whose state lacks one of them: see `checks/common/tolerance.ts`.
-   */
-  readonly deployedAs?: readonly ResourcePattern[];
+  /** Set if the problem stops only a deployment. Without it, the settings are invalid for every command. */
+  readonly finding?: Finding;
 }
 
 const maximumLength = 80;

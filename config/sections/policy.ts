@@ -1,4 +1,5 @@
 import { z } from "zod";
+import type { Exemption } from "../problems/exemption";
 import { cleanForm } from "./values/cleanForm";
 import { anyCidr, day } from "./values/formats";
 import { serverTypes } from "./values/serverTypes";
@@ -14,11 +15,13 @@ const openPort = z.string().refine((text) => {
 }, "a port such as '25/tcp' or '22/tcp from 203.0.113.7/32'");
 
 const exemption = z.strictObject({
-  rule: z.string().min(1).describe("Name of the policy."),
+  rule: z.string().min(1).describe("Name of the policy, or of the finding of a check."),
   resource: z
     .string()
     .min(1)
-    .describe("The resource as the policy's message names it: the text before the first `: `."),
+    .describe(
+      "The subject as the message prints it. For a policy, that is the text before the first `: `.",
+    ),
   reason: z.string().min(10).describe("Why the violation is accepted."),
   expires: day.describe("Last day on which the exemption is valid (UTC)."),
 });
@@ -102,3 +105,9 @@ export const policySchema = z.strictObject({
 /** None if the section has errors, which the program reports. */
 export const statedVolumesIn = (section: unknown): readonly StatedVolumes[] =>
   policySchema.safeParse(cleanForm(policySchema, section)).data?.volumes ?? [];
+
+const withExemptions = z.object({ exemptions: policySchema.shape.exemptions });
+
+/** None if that list has errors, which the program reports. */
+export const exemptionsIn = (section: unknown): readonly Exemption[] =>
+  withExemptions.safeParse(cleanForm(policySchema, section)).data?.exemptions ?? [];

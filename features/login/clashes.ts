@@ -1,6 +1,5 @@
-import { containing } from "../../config/checks/common/tolerance";
 import { placeholder, settingFix } from "../../config/problems/fix";
-import { formatValue, type Problem, type ResourcePattern } from "../../config/problems/problem";
+import { formatValue, type Problem } from "../../config/problems/problem";
 import type { CoreSettings } from "../../config/sections/settings";
 import type { ValidParts } from "../../config/sections/values/validParts";
 import { firstAddress, serviceAccount } from "./authentik/blueprint";
@@ -12,17 +11,6 @@ import type { LoginSettings } from "./schema";
 type Own = ValidParts<LoginSettings>;
 
 const builtInAdministrators = "authentik Admins";
-
-/** The source of a pattern for a part of the blueprint, as the inputs of a resource have it. */
-const inInputs = (text: string): string => containing(JSON.stringify(text).slice(1, -1)).source;
-
-/** The deployed blueprint has an entry with these parts, in this order. */
-const deployedEntry = (...parts: readonly string[]): ResourcePattern => [
-  ":ConfigMap::",
-  RegExp(parts.map(inInputs).join(String.raw`(?:(?!\\n).)*`)),
-];
-
-const userEntry = (username: string): string => `{"username": "${username}"}`;
 
 /** Authentik looks a login up by user name and by address, ignores the case, and takes the oldest account. */
 function personClashes({ people = [] }: Own): readonly Problem[] {
@@ -46,11 +34,8 @@ function personClashes({ people = [] }: Own): readonly Problem[] {
       if (place === index || otherPerson?.email === undefined) continue;
       if (otherPerson.email.toLowerCase() !== username) continue;
       const reason = `is the address in hybrid:login.people[${place}].email; only one of the two people can log in with it`;
-      const deployedAs = [
-        deployedEntry(userEntry(username)),
-        deployedEntry(userEntry(otherPerson.username ?? ""), `"email": "${otherPerson.email}"`),
-      ];
-      problems.push({ ...taken("username", username, reason), deployedAs });
+      const finding = { name: "login-names-are-unique", subject: `person '${username}'` } as const;
+      problems.push({ ...taken("username", username, reason), finding });
     }
     return problems;
   });
@@ -75,8 +60,8 @@ export function groupClash(
   }
   if (group !== serviceAccount) return [];
   const reason = "which is reserved: the account that configures Authentik would lose its rights";
-  const deployedAs = [deployedEntry(`{"name": "${group}"}`, `"is_superuser": false`)];
-  return [{ ...clash(reason), deployedAs }];
+  const finding = { name: "login-names-are-unique", subject: `group '${group}'` } as const;
+  return [{ ...clash(reason), finding }];
 }
 
 /** The groups that reach the blueprint, by their paths. */

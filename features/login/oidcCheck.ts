@@ -1,3 +1,4 @@
+import { appFinding } from "../../config/problems/finding";
 import type { GroupGap, ReadyMade } from "../../catalog/apps/entry";
 import { mentions } from "../../config/model/apps/mentions";
 import { editFix } from "../../config/problems/fix";
@@ -35,9 +36,10 @@ function unusedClient(appLogin: LoginOfApp, { title, firstLogin }: ReadyMade): r
     {
       path,
       message: `has no effect with 'oidc': no setting of ${title} refers to an OIDC_ variable, so ${protection ?? "everyone would get in"}`,
-      ...(protection !== undefined && { isWarning: true }),
       ...editFix(edit),
-      deployedAs: [[":App$", appLogin.app, "OIDC_CLIENT_ID"]],
+      ...(protection === undefined
+        ? { finding: appFinding("oidc-clients-are-used", appLogin.app) }
+        : { isWarning: true }),
     },
   ];
 }

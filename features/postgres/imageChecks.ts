@@ -1,3 +1,4 @@
+import { type JsonObject, textAt } from "../../config/base/json";
 import { entryEditFix, settingFix, textFix } from "../../config/problems/fix";
 import { nearest } from "../../config/base/nearest";
 import { formatValue, type Problem } from "../../config/problems/problem";
@@ -28,9 +29,11 @@ export function imageProblems(parent: string, image: string | undefined): readon
   const variant = images.postgres.replace(/.*:[\d.]+/, "");
   const hasMore = /postgis|immich/.test(match[0]);
   const official = settingFix(path, `${officialRepository}:${major}${variant}`);
-  return [
-    { path, message, ...(hasMore ? anyImage : official), deployedAs: [[":Cluster::", image]] },
-  ];
+  const finding = {
+    name: "postgres-images-fit-the-operator",
+    subject: `image '${image}'`,
+  } as const;
+  return [{ path, message, ...(hasMore ? anyImage : official), finding }];
 }
 
 function extensionProblems({
@@ -46,7 +49,10 @@ function extensionProblems({
     const message = `expected an extension that comes with PostgreSQL, pgvector or pgaudit, got ${formatValue(name)}, which the image lacks`;
     const edit = `remove ${name}, or name an image that has it (${ownImages})`;
     const fix = meant === undefined ? entryEditFix(edit) : settingFix(path, meant);
-    return [{ path, message, ...fix, deployedAs: [[":Database::", database, name]] }];
+    const subject = `database '${database}', ${name}`;
+    return [
+      { path, message, ...fix, finding: { name: "postgres-images-have-the-extensions", subject } },
+    ];
   });
 }
 
@@ -65,8 +71,14 @@ function localeProblems({
     .find((name) => locales.includes(name));
   const isCertain = meant !== undefined && language.length === 2;
   const fix = settingFix(path, `${meant ?? "C"}.UTF-8`);
-  const deployedAs = [[":Database::", database, locale]] as const;
-  return [{ path, message, ...fix, deployedAs, ...(!isCertain && { isWarning: true }) }];
+  if (!isCertain) return [{ path, message, ...fix, isWarning: true }];
+  const isCreated = (resource: JsonObject): boolean =>
+    textAt(resource, "type").endsWith(":Database") &&
+    textAt(resource, "inputs", "spec", "name") === database &&
+    textAt(resource, "inputs", "spec", "locale") === locale;
+  return [
+    { path, message, ...fix, finding: { name: "postgres-images-have-the-locale", isCreated } },
+  ];
 }
 
 /** The extensions and the locale that its image lacks. Only the contents of the official images are known. */

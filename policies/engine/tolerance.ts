@@ -1,7 +1,7 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import type { StateResource } from "../../config/base/pulumi/state";
 import { isRecord } from "../../config/base/values";
-import { isRepair } from "../../config/checks/common/tolerance";
+import { isRepair } from "../../config/base/pulumi/repairRun";
 import { upgradeVariable } from "../../config/deployed/state/upgradeRun";
 import { storedResource } from "../read/volumes/storedResource";
 import { currentStack } from "./currentStack";

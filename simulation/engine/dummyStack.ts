@@ -1,6 +1,6 @@
 import { Document, visit } from "yaml";
 import { storedSecretKeys } from "../../config/model/apps/storedSecrets";
-import { tolerateAll } from "../../config/checks/common/tolerance";
+import { withoutDeployment } from "../../config/checks/common/judgeFindings";
 import { dummySetting } from "../../config/file/encryptedSettings";
 import { enabledFeatures, neededSecrets } from "../../config/model/features/enabled";
 import type { Features } from "../../config/model/features/feature";
@@ -85,7 +85,7 @@ export function dummyStackFile(text: string, encryptionSalt?: string, features?:
   const planned =
     (enabled.length === 0
       ? undefined
-      : validate(sections, features, undefined, tolerateAll).settings) ?? valid;
+      : validate(sections, features, undefined, withoutDeployment).settings) ?? valid;
   const ofApps = storedSecretKeys(planned).map((key) => `apps:${key}`);
   const settings = Object.entries(config as YamlMap);
   return stackFileYaml({

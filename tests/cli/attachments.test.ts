@@ -11,7 +11,7 @@ import { csiDrivers } from "../../cli/stack/vendors/attachedDisks";
 import { volumeServer } from "../../cli/stack/vendors/hetzner";
 import { recordName } from "../../config/base/pulumi/restoreRun";
 import { reservedVmId } from "../../config/checks/nodes/reservedVmId";
-import { tolerateDeployed } from "../../config/checks/common/tolerance";
+import { judgeFindings } from "../../config/checks/common/judgeFindings";
 import { type JsonObject, valueAt } from "../../config/base/json";
 import { messageOf } from "../../config/base/messageOf";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
@@ -425,13 +425,13 @@ describe("the doctor", () => {
   });
 });
 
-it("refuses the ID of the disks for a node, unless it is deployed", () => {
-  const [problem] = reservedVmId({ nodes: [{ site: "home", vmId: 9_999 }] });
-  const isTolerated = (vmId: number): boolean =>
-    tolerateDeployed(() => [{ urn: `${resourceType.homeVm}::a`, inputs: { vmId } }])(
-      problem?.deployedAs ?? [],
-    );
-  expect([9_999, 99_990].map(isTolerated)).toEqual([true, false]);
+it("refuses the ID of the disks for a node, unless its VM exists", () => {
+  const problems = reservedVmId({ nodes: [{ site: "home", vmId: 9_999 }] });
+  const isWarning = (vmId: number): boolean =>
+    judgeFindings(problems, {
+      readState: () => [{ type: resourceType.homeVm, inputs: { vmId } }],
+    })[0]?.isWarning === true;
+  expect([9_999, 99_990].map(isWarning)).toEqual([true, false]);
 });
 
 it("reads the server of a Hetzner volume from either field, and never guesses it", async () => {

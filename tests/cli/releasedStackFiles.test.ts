@@ -1,7 +1,6 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { parseDocument } from "yaml";
-import { undeployedFaults } from "../../cli/stack/settings";
 import { recordedReleases, recordedText, releasesWith } from "../support/recordedState";
 import { closeFakeNodes, controlPlane, FakeNodes } from "./maintenance/fakeNodes";
 
@@ -66,13 +65,35 @@ describe.each(files)("the stack file of %s", (_, text) => {
   });
 });
 
-it.each(["up", "upgrade"])("'hybrid %s' refuses the record if it is not deployed", async (line) => {
-  const { code, stderr } = await hybrid(`${line} --yes`, faulty);
-  expect(stderr).toContain(fault);
-  expect([code, fake.actions]).toEqual([2, []]);
-});
+describe("a finding of a check", () => {
+  it("stops 'hybrid up', which prints its exemption", async () => {
+    const { code, stderr } = await hybrid("up --yes", faulty);
+    expect(stderr).toContain(fault);
+    expect(stderr).toContain('- { rule: "cnames-stand-alone", resource: "TXT record');
+    expect([code, fake.actions]).toEqual([2, []]);
+  });
 
-it("a restore has a warning for the record if it is not deployed", () => {
-  writeFileSync(path.join(fake.directory, "Pulumi.main.yaml"), faulty);
-  expect(undeployedFaults(fake.directory, "main", () => []).join()).toContain(fault);
+  it.each(["status", "backup", "doctor --only pins", "upgrade", "app purge gone", "recover"])(
+    "is named by 'hybrid %s', which goes on",
+    async (line) => {
+      const { output } = await hybrid(line, faulty);
+      expect(output).toMatch(RegExp(`warning: \\S+ ${fault}`));
+      expect(output).not.toMatch(/Pulumi\.main\.yaml has \d+ problem/);
+    },
+  );
+
+  it.each([
+    "app copy wiki . /data",
+    "app backup wiki",
+    "app logs wiki",
+    "app restore wiki",
+    "credentials",
+    "map",
+    "render",
+    "secret list",
+    "state backup",
+  ])("does not stop 'hybrid %s'", async (line) => {
+    const { output } = await hybrid(line, faulty);
+    expect(output).not.toMatch(/Pulumi\.main\.yaml has \d+ problem|unknown (command|option)/);
+  });
 });

@@ -1,3 +1,4 @@
+import { restoreVariable } from "../../config/base/pulumi/restoreRun";
 import { copyProblems } from "../../config/copiedSettings";
 import { warn } from "../../config/problems/wording";
 import { parseStackFile } from "../../config/file/stackText";
@@ -5,13 +6,11 @@ import { validate } from "../../config/validate";
 import { features } from "../../features";
 import { completeNames, completeText, exampleNames, exampleText } from "../support/examples";
 
-const mockState: object[] = [];
-jest.mock("../../config/base/pulumi/stackState", () => ({ exportedResources: () => mockState }));
 jest.mock("../../config/problems/wording", () => ({
   ...jest.requireActual<object>("../../config/problems/wording"),
   warn: jest.fn(),
 }));
-afterEach(() => void mockState.splice(0));
+afterEach(() => void jest.restoreAllMocks());
 
 function validatedExample(text: string) {
   const { settings } = validate(parseStackFile(text, features).sections, features);
@@ -19,19 +18,23 @@ function validatedExample(text: string) {
   return settings;
 }
 
-it.each([
-  ["0.0.0.0/0", 0],
-  ["10.0.0.0/8", 1],
-])("refuses open adminCidrs only if new; deployed: %s", (deployed, count) => {
+describe("a copy with open adminCidrs", () => {
   const settings = validatedExample(exampleText("one-vps"));
-  mockState.push({
-    urn: "hybrid:cluster:HybridCluster::a",
-    inputs: { cluster: settings.cluster, adminCidrs: [deployed] },
+  const copy = { ...settings, network: { ...settings.network, adminCidrs: ["0.0.0.0/0"] } };
+  const finding = {
+    name: "changed-settings-are-valid",
+    subject: "settings.network.adminCidrs[0.0.0.0/0]",
+  };
+
+  it("is refused as a finding whose subject has no index", () => {
+    expect(copyProblems(copy, true)).toMatchObject([{ finding }]);
   });
-  jest.mocked(warn).mockClear();
-  const network = { ...settings.network, adminCidrs: ["0.0.0.0/0"] };
-  expect(copyProblems({ ...settings, network }, true)).toHaveLength(count);
-  expect(jest.mocked(warn).mock.calls.join().includes("adminCidrs[0]")).toBe(count === 0);
+
+  it("is named in a repair, which goes on", () => {
+    jest.replaceProperty(process, "env", { ...process.env, [restoreVariable]: "true" });
+    expect(copyProblems(copy, true)).toEqual([]);
+    expect(jest.mocked(warn).mock.calls.join()).toContain(finding.subject);
+  });
 });
 
 it.each([

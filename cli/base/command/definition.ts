@@ -78,8 +78,6 @@ export interface CommandDefinition<
   readonly rewritesStackFile?: true;
   /** It deploys nothing, and also works if the stack file asks for more memory than the nodes have. */
   readonly ignoresCapacity?: true;
-  /** It deploys the edits of the stack file, so a problem with `deployedAs` stops it unless that fault is deployed. */
-  readonly deploysEdits?: true;
   /** It changes the cluster by what the state says, so it stops if a backup of the state is newer. */
   readonly needsNewestState?: true;
   /** Its standard output is only a report, so its progress goes to standard error, as with `--json`. */

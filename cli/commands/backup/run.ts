@@ -32,6 +32,7 @@ async function namedScope(
 ): Promise<readonly [Scope, StackContext]> {
   const { directory, stack, args, cluster } = invocation;
   const wanted = wantedOf(directory, stack);
+  for (const finding of wanted.findings ?? []) invocation.terminal.warn(finding);
   const read = async (settings: Settings, searches?: readonly HolderSearch[]) => {
     const context = backupContext(invocation, settings);
     return [await scopeOf(context, args, searches), context] as const;

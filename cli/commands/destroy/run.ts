@@ -1,3 +1,4 @@
+import { nameFindings } from "../../stack/findings";
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { FixableError } from "../../../config/base/fixableError";
@@ -336,6 +337,7 @@ export async function run(invocation: DestroyInvocation): Promise<number> {
     pulumi: invocation.pulumi.with({ interrupts: "nobody" }),
     logFile: logFileOf(invocation, "destroy"),
   });
+  nameFindings(invocation);
   if (isContinued) progress.say("An earlier destruction has not ended. This command continues it.");
   progress.say(destructionText(destruction.cluster, plan, settings, warnings, machines));
   const stored = await reviewBackups(invocation, found.canBackUp).catch(beforeStart);

@@ -1,3 +1,4 @@
+import { withoutDeployment } from "../../../config/checks/common/judgeFindings";
 import { readFileSync } from "node:fs";
 import { isMap, parseDocument } from "yaml";
 import { neededCoreSecrets } from "../../../config/model/cluster/neededSecrets";
@@ -35,7 +36,16 @@ export function secretQuestions(
   stack: string,
   directory: string,
 ): ReadonlyMap<string, QuestionKey> {
-  const settings = parseSettings(text, stack, () => undefined, directory, features);
+  const settings = parseSettings(
+    text,
+    stack,
+    () => undefined,
+    directory,
+    features,
+    undefined,
+    undefined,
+    withoutDeployment,
+  );
   const monitoring = settings.features?.find(({ key }) => key === "monitoring")?.own;
   const keys = [
     ...neededCoreSecrets(settings).map(({ key }) => key),

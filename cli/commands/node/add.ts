@@ -259,7 +259,9 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
   requireUnchanged(", and take the disk from the list");
   rewriteFile(path.join(directory, file), edited);
 
-  const { problems } = validate(parseStackFile(edited, features).sections, features);
+  const { problems } = validate(parseStackFile(edited, features).sections, features, undefined, {
+    readState: () => undefined,
+  });
   const open = problems.map(({ path: key, message, fix }) =>
     key === "sites.home"
       ? `  hybrid:${key}: is missing. Fix: set it to ${JSON.stringify(lanOf(address, hardware))}`

@@ -1,5 +1,4 @@
 import { placeholderProblems } from "../../../config/checks/input/placeholders";
-import { type Tolerance, tolerateAll } from "../../../config/checks/common/tolerance";
 import { ConfigError } from "../../../config/problems/configError";
 import type { ReadState } from "../../../config/base/pulumi/cli";
 import type { Settings } from "../../../config/sections/settings";
@@ -10,28 +9,16 @@ import type { StackContext } from "../../stack/context";
 
 interface PreviewKind {
   readonly isLive: boolean;
+  /** An offline preview has no state. */
   readonly readState?: ReadState;
-  /** An offline preview of a stack that may be deployed. */
-  readonly isStateUnknown?: boolean;
 }
 
 /** The settings of a stack file; undefined if it has problems, which the program reports. */
-function validSettings(
-  text: string,
-  readState?: ReadState,
-  tolerates?: Tolerance,
-): Settings | undefined {
+function validSettings(text: string, readState?: ReadState): Settings | undefined {
   try {
-    return parseSettings(
-      text,
-      undefined,
-      undefined,
-      undefined,
-      features,
-      readState,
-      undefined,
-      tolerates,
-    );
+    return parseSettings(text, undefined, undefined, undefined, features, readState, undefined, {
+      readState: readState ?? (() => undefined),
+    });
   } catch (error) {
     if (error instanceof ConfigError) return undefined;
     throw error;
@@ -57,9 +44,9 @@ function placeholderNote(settings: Settings): string | undefined {
 export async function checkBeforePreview(
   text: string,
   { stack, terminal }: Pick<StackContext, "stack" | "terminal">,
-  { isLive, readState, isStateUnknown }: PreviewKind,
+  { isLive, readState }: PreviewKind,
 ): Promise<Settings | undefined> {
-  const settings = validSettings(text, readState, isStateUnknown ? tolerateAll : undefined);
+  const settings = validSettings(text, readState);
   if (settings === undefined) return undefined;
   const notes = [
     await validateMachineConfigs(settings, stack),

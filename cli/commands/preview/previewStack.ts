@@ -1,6 +1,5 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { unknownStateVariable } from "../../../config/checks/common/tolerance";
 import { formatProblem } from "../../../config/problems/configError";
 import { notesWithoutState } from "../../../migrations/state/databases";
 import { encryptedPaths, decryptSettings } from "../../../config/file/encryptedSettings";
@@ -32,7 +31,6 @@ import { readEvents } from "../../deploy/preview/events";
 import { previewReport } from "../../deploy/preview/report";
 import { guardPlan } from "../../deploy/up/guard";
 import type { StackContext } from "../../stack/context";
-import { mayBeDeployed } from "../../stack/selectStack";
 import { checkBeforePreview } from "./checks";
 import { hasRenderers, installMissedRenderers } from "./renderers";
 import { provideSnapshot } from "./simulatedSnapshot";
@@ -205,8 +203,7 @@ export async function offlinePreview(
   checkWithEngine(stack, written);
   const text = decryptSettings(root, stack, written, features);
   refuseSecretsInClear(text, stack, features);
-  const isStateUnknown = mayBeDeployed(written);
-  const settings = await checkBeforePreview(text, context, { isLive: false, isStateUnknown });
+  const settings = await checkBeforePreview(text, context, { isLive: false });
   const work = path.join(root, ".lab", "preview");
   const directories = { home: path.join(work, "home"), state: path.join(work, "state") };
   mkdirSync(directories.state, { recursive: true });
@@ -237,7 +234,7 @@ export async function offlinePreview(
   writeFileSync(configFile, dummyStackFile(text, salt, features));
   const code = await runPreview(context, options, settings, {
     args: ["--config-file", configFile],
-    env: { ...env, [unknownStateVariable]: String(isStateUnknown) },
+    env,
     summaryFile,
   });
   const notes = code === 0 ? [] : notesWithoutState(parseStackFile(text, features).sections);

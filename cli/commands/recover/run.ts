@@ -28,6 +28,9 @@ export async function run(context: Invocation<Options>): Promise<number> {
     // The last line of a failed preview does not have its cause.
     explain: (error) => error,
   });
+  // Reading them prints each as a warning.
+  if (context.findings.length > 0)
+    terminal.note("note: a finding stops 'hybrid up', and not this command");
   const url = await pulumi.backendUrl();
   for (const file of removeCorruptAttributes(url))
     terminal.print(`removed the corrupt file ${file}`);

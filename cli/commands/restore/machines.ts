@@ -26,12 +26,18 @@ function isOfMachines({ urn }: Pick<PlannedResource, "urn">): boolean {
   return containers.includes(parent) && /^(hcloud|proxmoxve|talos|random):/.test(type);
 }
 
-/** Previews the whole program with the policy pack. @param isGuarded false if the state has only keys */
+/**
+ * Previews the whole program with the policy pack, and names the findings. None of them stops a restore.
+ *
+ * @param isGuarded false if the state has only keys
+ */
 export async function checkedPlan(run: RestoreRun, isGuarded: boolean): Promise<Plan> {
   let preview = await previewDeployment(run);
   if (await refreshMovedVms(run, preview)) preview = await previewDeployment(run);
   const { plan, report } = preview;
   if (plan === undefined) throw new Error(`${report}\nThe preview failed.`);
+  for (const finding of preview.passedFindings)
+    run.progress.say(`warning: this finding stops 'hybrid up', and not the restore: ${finding}`);
   await refuseSoldOutChanges(run, plan);
   if (isGuarded) await guardRestore(run, plan);
   return plan;

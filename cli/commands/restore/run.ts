@@ -1,3 +1,4 @@
+import { formatProblem } from "../../../config/problems/configError";
 import path from "node:path";
 import { messageOf } from "../../../config/base/messageOf";
 import { stackNames } from "../../../config/base/pulumi/stackNames";
@@ -9,7 +10,6 @@ import { printStatus } from "../../health/status/printStatus";
 import { writeCredentials } from "../../stack/cluster/credentials";
 import { extended } from "../../stack/context";
 import { labStack } from "../../stack/selectStack";
-import { undeployedFaults } from "../../stack/settings";
 import { wantedOf } from "../../stack/wantedSettings";
 import {
   invocationAt,
@@ -172,7 +172,7 @@ export async function run(typed: RestoreInvocation): Promise<number> {
     ...found.notes,
     ...checkSkipped(proposed.recovery, options.skip, outlook.held),
     ...new Set([
-      ...undeployedFaults(directory, target.stack, planned.state.resourcesNow),
+      ...planned.findings.map(({ problem }) => `warning: ${formatProblem(problem, target.stack)}`),
       ...unmetNeeds(planned, proposed.recovery),
     ]),
   ];

@@ -1,5 +1,5 @@
 import { storedSecretKeys } from "../../../config/model/apps/storedSecrets";
-import { tolerateAll } from "../../../config/checks/common/tolerance";
+import { withoutDeployment } from "../../../config/checks/common/judgeFindings";
 import { enabledFeatures, neededSecrets } from "../../../config/model/features/enabled";
 import { stackSchemaOf } from "../../../config/sections/stackSchema";
 import { withFilesBeside } from "../../../config/file/filesBeside";
@@ -26,7 +26,7 @@ interface Entry {
 function neededKeys(directory: string, { file }: StackSecrets): ReadonlyMap<string, Fix> {
   const { sections } = withFilesBeside(directory, file.sections);
   const valid = validParts(stackSchemaOf(features).core, coreSections(sections));
-  const { settings } = validate(sections, features, undefined, tolerateAll);
+  const { settings } = validate(sections, features, undefined, withoutDeployment);
   const specs = [
     ...neededCoreSecrets(settings ?? valid),
     ...neededSecrets(enabledFeatures(sections, features)),

@@ -3,12 +3,9 @@ import { printStatus } from "../../health/status/printStatus";
 import type { Invocation } from "../../stack/command";
 import { wantedOf } from "../../stack/wantedSettings";
 
-export const run = (context: Invocation<{ readonly json: boolean }>): Promise<number> =>
-  printStatus(
-    context,
-    {
-      ...wantedOf(context.directory, context.stack),
-      isRestoring: readJournal(context) !== undefined,
-    },
-    context.options.json,
-  );
+export function run(context: Invocation<{ readonly json: boolean }>): Promise<number> {
+  const wanted = wantedOf(context.directory, context.stack);
+  for (const finding of wanted.findings ?? []) context.terminal.warn(finding);
+  const isRestoring = readJournal(context) !== undefined;
+  return printStatus(context, { ...wanted, isRestoring }, context.options.json);
+}

@@ -26,7 +26,6 @@ export const upgradeCommand = defineCommand({
       options[name] ? `--${name}` : [],
     ),
   ],
-  deploysEdits: true,
   needsNewestState: true,
   examples: ["hybrid upgrade", "hybrid upgrade --stack lab --gpu"],
   load: () => import("./run"),

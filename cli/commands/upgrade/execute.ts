@@ -1,5 +1,4 @@
 import { messageOf } from "../../../config/base/messageOf";
-import { upgradeVariable } from "../../../config/deployed/state/upgradeRun";
 import type { NodeContext } from "../../deploy/nodes/context";
 import {
   afterRestart,
@@ -20,11 +19,9 @@ import {
 } from "../../deploy/nodes/upgradeSteps";
 import { policyPack } from "../../stack/state/runEngine";
 import { forecastDrain, readDrainObjects } from "./drainForecast";
+import { findingsText, previewFindings, versionTargets, wholeStack } from "./findings";
 import { kubernetesRollback, upgradeKubernetes } from "./kubernetesStep";
 import { talosRollback, upgradeTalos } from "./talosStep";
-
-/** Options of a Pulumi run in which every part has the version of the stack file. */
-export const wholeStack = { variables: { [upgradeVariable]: "{}" } } as const;
 
 /** Waits until the cluster can take the next step. Earlier drains have moved pods since the plan. */
 async function nextStep(
@@ -91,8 +88,12 @@ export async function execute(
     await journal.update({ step: undefined, bootId: undefined });
   }
   context.progress.say(`[${stepCount + 1}/${stepCount + 1}] pulumi up …`);
+  // The code may have changed since the plan, and a continued upgrade has not previewed it.
+  const findings = await previewFindings(context, false);
+  const scope = findings.length > 0 ? versionTargets(context) : policyPack;
   // They can have all instances, and a reboot without a cordon loses no commit.
   await prepareNodes(context, rebootedLast, "recovery");
-  await deployNodes(context, ["--suppress-outputs", ...policyPack], wholeStack);
+  await deployNodes(context, ["--skip-preview", "--suppress-outputs", ...scope], wholeStack);
   await awaitHealthy(context);
+  if (findings.length > 0) context.terminal.print(findingsText(context, findings));
 }

@@ -1,4 +1,4 @@
-import { upgradeVariable } from "../../../config/deployed/state/upgradeRun";
+import { upgradeVariable } from "../../../config/base/pulumi/repairRun";
 import { shellWord } from "../../base/terminal/shell";
 import type { NodeContext } from "../../deploy/nodes/context";
 import {

@@ -11,10 +11,9 @@ import { soldOut } from "../../deploy/nodes/newMachines";
 import { otherChanges } from "../../deploy/nodes/otherChanges";
 import { pulumiOf } from "../../deploy/nodes/programs";
 import type { UpgradeStep, UpgradeTarget } from "../../deploy/nodes/upgradeSteps";
-import { policyPack } from "../../stack/state/runEngine";
 import { deprecatedApisIn } from "./deprecatedApis";
 import { type DrainForecast, forecastDrain, readDrainObjects } from "./drainForecast";
-import { wholeStack } from "./execute";
+import { wholeStack } from "./findings";
 
 export async function healthRefusals(context: NodeContext): Promise<readonly string[]> {
   const problems = await healthProblems(context);
@@ -49,14 +48,21 @@ export async function showDeprecatedApis(
   );
 }
 
-/** Each step of Kubernetes is a Pulumi run for one node. Some other edits of the stack file would make it fail. */
-export async function otherChangeRefusals(
+/** Each step of Kubernetes is a Pulumi run for one node. */
+export function kubernetesTargets(
   context: NodeContext,
   steps: readonly UpgradeStep[],
-): Promise<readonly string[]> {
+): readonly string[] {
   const nodes = new Set(steps.filter(({ part }) => part !== "talos").map(({ node }) => node));
-  if (nodes.size === 0) return [];
-  const targets = [...nodes].flatMap((node) => ["--target", configurationUrn(context, node)]);
+  return [...nodes].flatMap((node) => ["--target", configurationUrn(context, node)]);
+}
+
+/** Some other edits of the stack file make a Pulumi run with targets fail. */
+export async function otherChangeRefusals(
+  context: NodeContext,
+  targets: readonly string[],
+): Promise<readonly string[]> {
+  if (targets.length === 0) return [];
   const { output } = await pulumiOf(context, wholeStack).run(["preview", ...targets]);
   return otherChanges(context, output);
 }
@@ -87,10 +93,4 @@ export function lastReboots(context: NodeContext, target: UpgradeTarget): readon
     const next = nodeDocuments(settings, node, clusterMtu(settings.sites)) as readonly Json[];
     return old.length > 0 && needsReboot(old, next) ? node.name : [];
   });
-}
-
-/** Shows what the last step changes, including other edits of the stack file. */
-export async function showPreview(context: NodeContext): Promise<void> {
-  const args = ["preview", "--suppress-outputs", "--suppress-progress", ...policyPack];
-  await pulumiOf(context, { ...wholeStack, isShown: true }).runOrFail(args);
 }

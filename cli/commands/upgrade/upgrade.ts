@@ -14,15 +14,22 @@ import { namedVersions } from "../../stack/state/clusterVersions";
 import { migrateState } from "../../stack/state/migrateState";
 import { describeTarget, earlierRunRefusals, changedSchematicRefusals } from "./earlierRun";
 import { execute } from "./execute";
+import {
+  extensionRefusals,
+  findingsText,
+  machineEditRefusals,
+  previewFindings,
+  versionTargets,
+} from "./findings";
 import { pullImages } from "./images";
 import {
   forecastDrains,
   healthRefusals,
+  kubernetesTargets,
   lastReboots,
   otherChangeRefusals,
   rescaleRefusals,
   showDeprecatedApis,
-  showPreview,
 } from "./plan";
 import { planText } from "./planText";
 import {
@@ -71,6 +78,20 @@ function showResult(
   );
 }
 
+/** Shows what the last step changes, including other edits of the stack file. */
+async function showPreview(
+  context: NodeContext,
+  target: UpgradeTarget,
+  steps: readonly UpgradeStep[],
+): Promise<void> {
+  refuseUpgrade(await otherChangeRefusals(context, kubernetesTargets(context, steps)));
+  const findings = await previewFindings(context, true);
+  if (findings.length === 0) return;
+  context.terminal.print(findingsText(context, findings));
+  refuseUpgrade(await otherChangeRefusals(context, versionTargets(context)));
+  refuseUpgrade(await machineEditRefusals(context, target));
+}
+
 /** Plans, asks and upgrades. An unfinished upgrade has passed the checks of its start, and continues. */
 export async function upgrade(
   context: NodeContext,
@@ -102,6 +123,7 @@ export async function upgrade(
     ...pairRefusals(target, running),
     ...patchRefusals(settings, steps),
     ...installerRefusals(settings, steps),
+    ...extensionRefusals(context, steps),
     ...(await rescaleRefusals(context)),
   ]);
   if (isNew) refuseUpgrade(await healthRefusals(context));
@@ -112,8 +134,7 @@ export async function upgrade(
   ];
   const settingsHash = checksumOf(JSON.stringify(settings));
   if (refusals.length === 0 && settingsHash !== earlier?.settingsHash) {
-    refuseUpgrade(await otherChangeRefusals(context, steps));
-    await showPreview(context);
+    await showPreview(context, target, steps);
   }
   const goal = describeTarget(target, steps);
   if (!isNew) terminal.print(`The upgrade to ${goal} is unfinished, and continues.`);

@@ -30,6 +30,5 @@ export const deployment = {
     passphrase: "required",
   }),
   rewritesStackFile: true,
-  deploysEdits: true,
   needsNewestState: true,
 } as const;

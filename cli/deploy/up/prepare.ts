@@ -4,6 +4,8 @@ import path from "node:path";
 import { FixableError } from "../../../config/base/fixableError";
 import { placeholderProblems } from "../../../config/checks/input/placeholders";
 import { ConfigError } from "../../../config/problems/configError";
+import { readParsedStack } from "../../../config/file/stackFile";
+import { features } from "../../../features";
 import { messageOf } from "../../../config/base/messageOf";
 import type { ExportedState } from "../../../config/base/pulumi/state";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
@@ -31,6 +33,7 @@ import { changedInputs, type Inputs, projectInputs } from "./inputs";
 import { previewDeployment, refreshMovedVms, reportOf } from "./preview";
 import { refreshObjects } from "./refresh";
 import { reusedNames } from "./reusedNames";
+import { skippable } from "./skippableChecks";
 import { ensureSnapshot, needsSnapshot } from "./snapshot";
 import { deletePendingRevisions, findUnrecorded, revisionNotes } from "./unrecorded";
 import { backUpUpdated, inOwnCluster, updateNotes } from "./updateBackups";
@@ -56,6 +59,18 @@ function refusePlaceholders({ settings, stack }: UpContext, state: ExportedState
   const isDeployed = (): boolean => hasMachineSecrets(state);
   const problems = placeholderProblems(settings, isDeployed).filter(({ isWarning }) => !isWarning);
   if (problems.length > 0) throw new ConfigError(problems, stack);
+}
+
+/** Admits a changed admin address first: the fix of a finding can need the cluster. @throws ConfigError */
+async function refuseFindings(context: UpContext): Promise<never> {
+  const { directory, stack, findings, progress, interruption } = context;
+  const silent = await silentServers(await context.state.overview());
+  if (silent.length > 0) {
+    await progress.phase("checking", () => checkRequirements(context, skippable, interruption));
+    await recoverAccess(context, silent);
+  }
+  const problems = findings.map(({ problem }) => problem);
+  throw new ConfigError(problems, stack, readParsedStack(directory, stack, features));
 }
 
 /** @throws Error if the deployment would not be the one that was shown */
@@ -112,11 +127,12 @@ export async function prepare(
   const { directory, stack, progress, terminal, interruption, isSimulated = false } = context;
   mkdirSync(path.dirname(context.logFile), { recursive: true });
   const inputs = projectInputs(directory, stack);
-  const [findings, silent, unrecorded] = await progress.phase("checking", async () => {
+  const checked = await progress.phase("checking", async () => {
     const state = await firstOverview(context);
     refuseDuringDestruction(state, stack);
     if (!isSimulated) refusePlaceholders(context, state);
     await refuseDuringRestore(context);
+    if (context.findings.length > 0) return undefined;
     const note = await validateMachineConfigs(context.settings, stack);
     if (note !== undefined) progress.say(`note: ${note}`);
     const earlier =
@@ -131,6 +147,7 @@ export async function prepare(
     refuseUnreadableBuckets(context, earlier);
     return results;
   });
+  const [findings, silent, unrecorded] = checked ?? (await refuseFindings(context));
   if (!isReopened && (await recoverAccess(context, silent))) {
     return prepare(extended(context, context.open()), skipped, true);
   }

@@ -30,6 +30,8 @@ export interface Preview {
   readonly leastEuros?: number | undefined;
   /** The nodes whose VM is on another host than the state has. */
   readonly movedVms: readonly string[];
+  /** In a repair: the findings at which `hybrid up` would stop. */
+  readonly passedFindings: readonly string[];
 }
 
 /** Only a saved plan shows that a secret output changes. */
@@ -88,6 +90,7 @@ async function runPreview(context: UpContext, folder: string): Promise<Preview> 
     monthlyEuros: facts.find((fact) => "monthlyEuros" in fact)?.monthlyEuros,
     leastEuros: facts.find((fact) => "leastEuros" in fact)?.leastEuros,
     movedVms: facts.flatMap(({ movedVm }) => movedVm ?? []),
+    passedFindings: [...new Set(facts.flatMap(({ finding }) => finding ?? []))],
   };
   if (result.code !== 0) {
     // Without a finding among the events, the engine itself has explained why it stopped.

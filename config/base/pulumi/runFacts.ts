@@ -19,6 +19,8 @@ export interface RunFact {
   readonly override?: string;
   /** A node whose VM is on another Proxmox host than the state has. */
   readonly movedVm?: string;
+  /** The name and the subject of a finding, of a check or of the policy pack, that would have stopped a deployment. */
+  readonly finding?: string;
   /** A guard has compared the program with the state, and refuses the change. */
   readonly isRefusedByGuard?: true;
 }

@@ -1,3 +1,4 @@
+import { appFinding } from "../../problems/finding";
 import { proxmoxOf } from "../../sections/absentKeys";
 import { publishedPortsOf } from "../../model/apps/ports";
 import type { App } from "../../model/apps/apps";
@@ -64,8 +65,8 @@ function deviceProblems({ path, app }: AppEntry<App>): readonly Problem[] {
       directory === "/dev/dri"
         ? "replace it by 'graphics: true'"
         : `name each device, such as ${directory}/${deviceIn.get(directory) ?? ""},`;
-    const deployedAs = [[":App$", app.name, directory]] as const;
-    return [{ ...appProblem(path, "devices", message, edit), deployedAs }];
+    const finding = appFinding("devices-are-not-directories", app.name, directory);
+    return [{ ...appProblem(path, "devices", message, edit), finding }];
   }
   if ((app.devices ?? []).length === 0 || app.podSecurity === "privileged") return [];
   const message = `expected "privileged" beside 'devices', got "${app.podSecurity}"; only a privileged container can open a device, and it controls its node`;

@@ -1,3 +1,4 @@
+import { appFinding } from "../../problems/finding";
 import type { EntryFacts, EntrySettings, Limits } from "../../../catalog/apps/entry";
 import { isWithin } from "../../../catalog/apps/foreignFiles";
 import type { App, ResolvedApp } from "../../model/apps/app";
@@ -7,7 +8,6 @@ import { entryOf, factsOf } from "../../model/apps/readyMadeSettings";
 import { formatValue, type Problem } from "../../problems/problem";
 import { appProblem, completeAppsOf } from "../common/appEntries";
 import type { Check, PartialSettings } from "../common/check";
-import { containing } from "../common/tolerance";
 
 /** A ready-made application with the overrides of its owner. */
 interface Subject {
@@ -24,8 +24,8 @@ interface Unsupported {
   readonly got: string;
   readonly reason: string;
   readonly edit: string;
-  /** Patterns for the inputs of a Deployment that has the override. Without them, it is only a warning. */
-  readonly deployed?: readonly RegExp[];
+  /** The part of the application that a finding names. Without it, the override only gets a warning. */
+  readonly refused?: string;
 }
 
 const limitedKeys = ["user", "env", "secrets", ...pathKeys];
@@ -69,12 +69,8 @@ function unsupportedUser({ app, defaults, limits }: Subject): readonly Unsupport
   if (app.user === defaults["user"] || reason === undefined) return [];
   const found = { key: "user", got: `user ${app.user}`, reason, edit: removeUser };
   const needsRoot = defaults["user"] === 0;
-  return [needsRoot ? { ...found, deployed: [RegExp(`"fsGroup":${app.user}\\b`)] } : found];
+  return [needsRoot ? { ...found, refused: found.got } : found];
 }
-
-/** Matches the volume mount of a shared directory. */
-const sharedMountAt = (path: string): RegExp =>
-  RegExp(`\\{(?=[^{}]*"name":"shared)[^{}]*"${containing(path).source}"`);
 
 /** As root, some images change the owner of all files in their directories. */
 function chownedShares(subject: Subject): readonly Unsupported[] {
@@ -90,14 +86,8 @@ function chownedShares(subject: Subject): readonly Unsupported[] {
       got: "user 0",
       reason: `it would change the owner of the shared files in ${path}`,
       edit: removeUser,
-      deployed: [/"runAsUser":0/, sharedMountAt(path)],
+      refused: path,
     }));
-}
-
-/** Matches a variable of a container. If the catalogue sets it too, only its value shows the override. */
-function deployedVariable({ defaults }: Subject, name: string, value: string): RegExp {
-  const hasDefault = name in Object(defaults["env"]);
-  return RegExp(hasDefault ? `"${name}","value":"${containing(value).source}"` : `"${name}"`);
 }
 
 function unsupportedVariable(subject: Subject, name: string): readonly Unsupported[] {
@@ -110,8 +100,7 @@ function unsupportedVariable(subject: Subject, name: string): readonly Unsupport
 
   const refusal = reasonIn(limits.refusedVariables, assignment);
   if (refusal !== undefined) {
-    const deployed = [deployedVariable(subject, name, value)];
-    found.push({ key, got: assignment, reason: refusal, edit, deployed });
+    found.push({ key, got: assignment, reason: refusal, edit, refused: name });
   }
 
   const warning = reasonIn(limits.variables, assignment);
@@ -195,11 +184,11 @@ function problemsOf({ path, entry, app }: ResolvedApp, settings: PartialSettings
     ...unsupportedMounts(subject),
     ...unsupportedVolumes(subject),
   ];
-  return unsupported.map(({ key, got, reason, edit, deployed }): Problem => {
+  return unsupported.map(({ key, got, reason, edit, refused }): Problem => {
     const message = `${readyMade.title} does not support ${got}: ${reason}`;
     const problem = appProblem(path, key, message, edit);
-    if (deployed === undefined) return { ...problem, isWarning: true };
-    return { ...problem, deployedAs: [[":App$", app.name, ...deployed]] };
+    if (refused === undefined) return { ...problem, isWarning: true };
+    return { ...problem, finding: appFinding("images-take-their-overrides", app.name, refused) };
   });
 }
 

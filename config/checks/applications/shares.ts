@@ -1,3 +1,4 @@
+import { appFinding } from "../../problems/finding";
 import type { ResolvedApp } from "../../model/apps/app";
 import {
   type Exports,
@@ -33,7 +34,7 @@ function databasePaths(app: App): readonly string[] {
   ].flatMap((path) => path ?? []);
 }
 
-/** Only warnings: earlier releases have accepted these paths, and the first start checks the files. */
+/** Only warnings: the risk depends on the files in the share, which the first start checks. */
 const risksOf = ({ path, entry, app }: ResolvedApp): readonly Problem[] =>
   Object.keys(app.shared ?? {}).flatMap((mountPath) => {
     const risk = app.cleanedShares?.[mountPath]?.includes(mountPath)
@@ -87,17 +88,15 @@ function problemsOf({ path, entry, app }: ResolvedApp, exports: Exports): readon
           ? appWarning(path, "shared", message, edit)
           : [];
       }
-      // Earlier releases have accepted the other cases.
-      const problem = (replaces || share !== undefined ? appProblem : appWarning)(
+      const problem = appProblem(
         path,
         "shared",
         `expected a path without a database, got ${formatValue(mountPath)}; ${storage?.node === undefined ? "a database on NFS can be corrupted" : "only the backup of a volume has a consistent copy of it"}`,
         "keep that path on a volume, and share only the directories with your files,",
       );
-      // They also knew fewer images of databases.
       return {
         ...problem,
-        deployedAs: [[":App$", app.name, mountPath, /"claimName":"shared/]] as const,
+        finding: appFinding("databases-are-not-on-shares", app.name, mountPath),
       };
     }),
     ...unconfirmable.map((directory) =>

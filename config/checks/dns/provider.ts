@@ -1,3 +1,4 @@
+import { pathFinding } from "../../problems/finding";
 import { z } from "zod";
 import { editFix, placeholder, removalFix, secretFix, settingFix } from "../../problems/fix";
 import { featureHostnames } from "../../model/apps/apps";
@@ -53,8 +54,7 @@ function targetProblems(settings: PartialSettings): readonly Problem[] {
         ...editFix(
           "write your router's public name, or add a VPS as the entry (docs/applications/internet.md)",
         ),
-        // Without a zone, no resource has the target.
-        deployedAs: [zones.length > 0 ? [":Gateway::", target] : [":Gateway::"]],
+        finding: pathFinding("dns-target-is-not-a-tunnel", path),
       },
     ];
   }

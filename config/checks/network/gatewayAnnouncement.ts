@@ -1,3 +1,4 @@
+import { pathFinding } from "../../problems/finding";
 import { editFix, removalFix } from "../../problems/fix";
 import { topologyOf } from "../../model/nodes/topology";
 import type { Problem } from "../../problems/problem";
@@ -40,6 +41,6 @@ export const gatewayAnnouncement: Check = (settings) => {
     refuseEntry("operator.extraEnv", variable);
   return problems.map((problem) => ({
     ...problem,
-    deployedAs: [[":Release::", "cilium", /["=]Local"/]],
+    finding: pathFinding("gateway-address-is-announced", problem.path),
   }));
 };

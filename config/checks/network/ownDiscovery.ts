@@ -1,3 +1,4 @@
+import { pathFinding } from "../../problems/finding";
 import { textOrEmpty, valueAt } from "../../base/values";
 import { gatewayNames } from "../../model/cluster/hostnames";
 import { covers } from "../../model/network/gatewayListeners";
@@ -6,7 +7,6 @@ import { hasSite } from "../../model/nodes/topology";
 import { changesFix } from "../../problems/fix";
 import { formatValue, type Problem } from "../../problems/problem";
 import { type Check, nodesOf } from "../common/check";
-import { containing } from "../common/tolerance";
 
 const patchedField = "cluster.discovery.registries.service.endpoint";
 
@@ -36,7 +36,7 @@ export const ownDiscovery: Check = (settings) => {
         message: `expected a service outside of this cluster, got ${formatValue(url)}, a host name of its Gateway; the Gateway runs only after the nodes have found each other`,
         ...changesFix([{ path }], "run the service on another machine, under another host name"),
         ...(needsTunnels
-          ? { deployedAs: [[":ConfigurationApply::", containing(url)]] }
+          ? { finding: pathFinding("discovery-is-outside-the-cluster", path) }
           : { isWarning: true }),
       },
     ];

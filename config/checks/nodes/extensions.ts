@@ -44,7 +44,11 @@ function serviceProblem(
   });
   if (waiting.length === 0) return undefined;
   const message = `expected an ${kind} named ${service} in hybrid:talosPatches for ${nodeNames(waiting)}, got ${formatValue(name)} without one; a node would reboot every 70 minutes. Add the document (docs/operate/talos.md#extensions-with-a-service), or remove the extension`;
-  return { path, message, ...removalFix(path), deployedAs: [[":Schematic::", RegExp(name)]] };
+  const finding = {
+    name: "extension-services-are-configured",
+    subject: `extension '${name}'`,
+  } as const;
+  return { path, message, ...removalFix(path), finding };
 }
 
 /** Rejects misspelt and unconfigured Talos extensions, GPU drivers, and a home image without the QEMU guest agent. */

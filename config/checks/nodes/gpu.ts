@@ -41,7 +41,7 @@ export const gpu: Check = (settings) => {
         ...entryEditFix(
           "use a card of docs/features/inference.md#supported-cards, or remove this node",
         ),
-        deployedAs: [[":Pci::", `${node.name ?? ""}-gpu`, deviceId]],
+        finding: { name: "gpus-are-supported", subject: `node '${node.name ?? ""}'` },
       });
     }
     if (node.role === "controlplane") {

@@ -1,7 +1,6 @@
 import { ownedFieldFix, patchedFields, pathOfField } from "../../model/nodes/ownedFields";
 import { editFix, entryEditFix } from "../../problems/fix";
 import type { Check } from "../common/check";
-import { undeployable } from "../common/tolerance";
 
 /**
  * Talos refuses a field beside the program's document for it, and the policy pack then does not run. So this also
@@ -18,7 +17,7 @@ export const ownedPatchFields: Check = (settings) => {
       path,
       message: `${[patched.field, "is refused", patched.when ?? []].flat().join(" ")}, got it for ${patched.nodes.join(", ")} (docs/operate/talos.md#fields-that-the-stack-file-owns)`,
       ...(removesPatch ? entryEditFix(edit) : editFix(edit)),
-      deployedAs: undeployable,
+      finding: { name: "patches-leave-owned-fields" },
     };
   });
 };

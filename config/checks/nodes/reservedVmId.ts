@@ -1,8 +1,13 @@
+import { type JsonObject, valueAt } from "../../base/json";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 import { placeholder, settingFix } from "../../problems/fix";
 import { csiGuestId } from "../../model/nodes/proxmoxHosts";
 import { type Check, homeNodesOf } from "../common/check";
 
-/** Rejects the VM that would own the disks of all volumes. */
+const isCreated = (resource: JsonObject): boolean =>
+  resource["type"] === resourceType.homeVm && valueAt(resource, "inputs", "vmId") === csiGuestId;
+
+/** Rejects the creation of the VM that would own the disks of all volumes. */
 export const reservedVmId: Check = (settings) =>
   homeNodesOf(settings)
     .filter(({ node }) => node.vmId === csiGuestId)
@@ -10,5 +15,5 @@ export const reservedVmId: Check = (settings) =>
       path: `${path}.vmId`,
       message: `expected another ID than that of the disks of Proxmox CSI, got ${csiGuestId}; Proxmox would delete volumes with this VM`,
       ...settingFix(`${path}.vmId`, placeholder("unused VM id")),
-      deployedAs: [[":VmLegacy::", RegExp(`"vmId":${csiGuestId}\\b`)]],
+      finding: { name: "vm-ids-are-not-reserved", isCreated },
     }));

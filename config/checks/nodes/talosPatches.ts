@@ -5,10 +5,12 @@ import { placedPatches } from "../../model/nodes/patches";
 import { formatValue, type Problem } from "../../problems/problem";
 import { pluginKinds, pluginLibrary } from "../../model/nodes/talosLibrary";
 import { type Check, nodesOf, type PartialSettings } from "../common/check";
-import { undeployable } from "../common/tolerance";
 
 const groups = ["all", "controlplane", "worker"];
 const mainKeys = ["machine", "cluster", "$patch"];
+
+/** The provider fails at such a patch, so no exemption could deploy it. */
+const unreadablePatch = { name: "patches-fit-the-provider" };
 
 /** A patch is a document with a kind, or a part of the v1alpha1 document, which has none. */
 const isPatch = (patch: Readonly<Record<string, unknown>>): boolean =>
@@ -23,7 +25,7 @@ const newerKeys = (patch: Readonly<Record<string, unknown>>, at: string): readon
       path: `${at}.${key}`,
       message: `expected a key of Talos ${pluginLibrary.talos}, with which the provider reads patches, got the newer ${formatValue(key)}`,
       ...removalFix(`${at}.${key}`),
-      deployedAs: undeployable,
+      finding: unreadablePatch,
     }));
 
 function unknownKind({ kind }: Readonly<Record<string, unknown>>, at: string): readonly Problem[] {
@@ -34,7 +36,7 @@ function unknownKind({ kind }: Readonly<Record<string, unknown>>, at: string): r
     similar === undefined
       ? entryEditFix(`remove hybrid:${at}, or write it with the keys below machine and cluster`)
       : editFix(`set hybrid:${at}.kind to ${similar}`);
-  return [{ path: `${at}.kind`, message, ...fix, deployedAs: undeployable }];
+  return [{ path: `${at}.kind`, message, ...fix, finding: unreadablePatch }];
 }
 
 /** Talos resolves such a size against the free space, which is smaller after a reset. */

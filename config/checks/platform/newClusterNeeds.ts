@@ -1,3 +1,4 @@
+import { pathFinding } from "../../problems/finding";
 import { charts } from "../../../catalog";
 import { mergeValues } from "../../../catalog/values";
 import { isRecord, textOrEmpty, valueAt } from "../../base/values";
@@ -147,5 +148,5 @@ export const newClusterNeeds: Check = (settings) =>
     ...removalFix(path),
     ...(hasOwnManifests(settings)
       ? { isWarning: true }
-      : { deployedAs: [[":Release::", charts.certManager.release]] }),
+      : { finding: pathFinding("overrides-fit-a-new-cluster", path) }),
   }));

@@ -1,3 +1,4 @@
+import { pathFinding } from "../../problems/finding";
 import { isIPv4 } from "node:net";
 import { vendorAddress } from "../../sections/values/bucketAddress";
 import { type WrittenBucket, writtenBuckets } from "../../model/backups/writtenBuckets";
@@ -9,7 +10,6 @@ import { completeAppsOf } from "../common/appEntries";
 import { rootProblems } from "../common/certificateAuthority";
 import type { Check, PartialSettings } from "../common/check";
 import { credentialProblems } from "../common/endpoints";
-import { containing } from "../common/tolerance";
 
 /** The namespace in the name of a Service, such as `minio.storage.svc`. */
 const serviceNamespace = (host: string): string | undefined =>
@@ -40,7 +40,7 @@ function placeProblems(path: string, url: URL, settings: PartialSettings): reado
   const fix = settingFix(path, placeholder("URL of a NAS or of a provider's S3 service"));
   if (isOwnBucket(host, settings)) {
     const message = `${expected}, the cluster's own buckets; the backups would be lost with the cluster`;
-    return [{ path, message, ...fix, deployedAs: [["", containing(url.host + url.pathname)]] }];
+    return [{ path, message, ...fix, finding: pathFinding("backups-leave-the-cluster", path) }];
   }
   if (!isInCluster(host, url.port, settings)) return [];
   const message = `${expected}, which the cluster serves; after its loss, nothing reaches the backups there`;
@@ -65,8 +65,9 @@ function addressProblems({ path: parent, bucket }: WrittenBucket, url: URL): rea
       path,
       message,
       ...changesFix(changes),
-      deployedAs: [["", containing(url.host + url.pathname)]],
-      ...(!address && { isWarning: true }),
+      ...(address
+        ? { finding: pathFinding("bucket-endpoints-omit-the-bucket", path) }
+        : { isWarning: true }),
     });
   }
   if (address?.region !== undefined && address.region !== (bucket.region ?? address.region)) {
@@ -86,12 +87,18 @@ export const backupBuckets: Check = (settings) =>
     const url = URL.parse(endpoint ?? "");
     if (url === null) return ofRoots;
     const path = `${parent}.endpoint`;
-    // Earlier releases accepted a URL with credentials in their settings. The fix of a bucket's URL drops its query too.
-    const checksCredentials = parent === "backup" && !vendorAddress(url)?.bucket;
+    // The fix of a bucket's URL drops its query too.
+    const ofCredentials = vendorAddress(url)?.bucket
+      ? []
+      : credentialProblems({ path, url: url.href });
+    // The commands themselves connect to `hybrid:backup`, so for them its URL must be valid.
+    const asFinding = parent !== "backup" && {
+      finding: pathFinding("bucket-endpoints-omit-credentials", path),
+    };
     return [
       ...placeProblems(path, url, settings),
       ...addressProblems(written, url),
-      ...(checksCredentials ? credentialProblems({ path, url: url.href }) : []),
+      ...ofCredentials.map((problem) => ({ ...problem, ...asFinding })),
       ...ofRoots,
     ];
   });

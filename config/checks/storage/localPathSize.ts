@@ -1,3 +1,6 @@
+import { type JsonObject, textAt, valueAt } from "../../base/json";
+import { resourceType } from "../../base/pulumi/resourceTypes";
+import { toStrings } from "../../base/values";
 import { editFix, settingFix } from "../../problems/fix";
 import { ephemeralMiB, hetznerDiskGiB, systemGiB } from "../../model/storage/systemDisk";
 import type { Problem } from "../../problems/problem";
@@ -19,7 +22,15 @@ function nominalSize(node: ValidParts<NodeSettings>): number | undefined {
   return undefined;
 }
 
-/** Rejects a local-path volume that leaves too little disk space for the system. */
+const hasPartition =
+  ({ name = "", localPathGiB = 0 }: ValidParts<NodeSettings>) =>
+  (resource: JsonObject): boolean =>
+    textAt(resource, "urn").endsWith(`${resourceType.configurationApply}::${name}`) &&
+    toStrings(valueAt(resource, "inputs", "configPatches")).some((patch) =>
+      patch.includes(` ${localPathGiB}GiB`),
+    );
+
+/** Rejects the creation of a local-path volume that leaves too little disk space for the system. */
 export const localPathSize: Check = (settings) =>
   nodesOf(settings).flatMap(({ path: nodePath, node }): readonly Problem[] => {
     const nominal = nominalSize(node);
@@ -32,10 +43,8 @@ export const localPathSize: Check = (settings) =>
     const maximumGiB = Math.floor(diskGiB) - systemGiB;
     const path = `${nodePath}.localPathGiB`;
     const message = `expected at most ${maximumGiB} (disk of ${Math.floor(diskGiB)} GiB minus ${systemGiB} for the system), got ${node.localPathGiB}`;
-    const deployedAs = [
-      [`:ConfigurationApply::${node.name ?? ""}`, RegExp(` ${node.localPathGiB}GiB`)],
-    ] as const;
-    if (!isAccepted) return [{ path, message, ...settingFix(path, maximumGiB), deployedAs }];
+    const finding = { name: "local-path-fits-the-disk", isCreated: hasPartition(node) };
+    if (!isAccepted) return [{ path, message, ...settingFix(path, maximumGiB), finding }];
     const fix = editFix(`set it to ${maximumGiB}, and replace the node if it runs already`);
     return [{ path, message, ...fix, isWarning: true }];
   });

@@ -1,3 +1,4 @@
+import { pathFinding } from "../../problems/finding";
 import { shareKey } from "../../model/storage/machineShares";
 import { type Exports, machineSharesOf } from "../../model/apps/shares";
 import { editFix, type Fix, placeholder, removalFix, settingFix } from "../../problems/fix";
@@ -6,7 +7,7 @@ import { machinesWithVolumes } from "../../model/storage/volumeClasses";
 import { formatValue, type Problem } from "../../problems/problem";
 import type { AnyShare } from "../../sections/sharedStorage";
 import type { ValidParts } from "../../sections/values/validParts";
-import { completeAppsOf, duplicates } from "../common/appEntries";
+import { duplicates } from "../common/appEntries";
 import {
   type Check,
   hasValidRoles,
@@ -19,18 +20,10 @@ import {
 export const shareNodesOf = (settings: PartialSettings): readonly string[] =>
   machinesWithVolumes(settings).flatMap((node) => (isUntainted(node) ? (node.name ?? []) : []));
 
-function smbProblem(path: string, value: string, settings: PartialSettings): Problem {
+function smbProblem(path: string, value: string): Problem {
   const message = `expected the path of an NFS export such as '/volume1/photos' (SMB shares are not supported), got ${formatValue(value)}`;
   const fix = settingFix(path, placeholder("exported directory"));
-  const isMounted = completeAppsOf(settings).some(
-    ({ app }) => Object.keys(app.shared ?? {}).length > 0,
-  );
-  return {
-    path,
-    message,
-    ...fix,
-    deployedAs: [isMounted ? [":PersistentVolume::", value] : [":HybridCluster::"]],
-  };
+  return { path, message, ...fix, finding: pathFinding("shares-are-nfs-exports", path) };
 }
 
 /** A warning, because an extension or a pod can serve NFS there. */
@@ -73,7 +66,7 @@ function formProblems(
     const fix = settingFix(`${path}.node`, node ?? placeholder("machine that has the disk"));
     return [missing("node", "the machine that has the files", fix)];
   }
-  if (share.path?.match(/^\/\/[^/]+\//)) return [smbProblem(`${path}.path`, share.path, settings)];
+  if (share.path?.match(/^\/\/[^/]+\//)) return [smbProblem(`${path}.path`, share.path)];
   if (share.server && share.path) return ownServer(`${path}.server`, share.server, settings);
   return Object.entries(ofNfs)
     .filter(([key]) => !written.includes(key))

@@ -68,12 +68,8 @@ function cnameConflicts(
   const isCname = context.hasCnames && context.routes.includes(name) && name !== zone.name;
   if (!isCname || recordsAt(name, context.zones).some(routesTraffic)) return [];
   const message = `expected no ${type} record for ${name}, got one; its route has a CNAME, because hybrid:dns.target is a name`;
-  const deployedAs = [
-    [":ClusterRRset::", `${name}.`, type],
-    [":HTTPRoute::", name],
-    [":Gateway::", /\/target":"[^"]*[a-z]/],
-  ] as const;
-  return [{ path, message, ...removalFix(path), deployedAs }];
+  const finding = { name: "cnames-stand-alone", subject: `${type} record '${name}'` } as const;
+  return [{ path, message, ...removalFix(path), finding }];
 }
 
 /** cert-manager adds a TXT value for each DNS-01 challenge, and the authority must find it. */

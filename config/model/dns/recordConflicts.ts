@@ -239,7 +239,7 @@ const rules: readonly Rule[] = [
 export function recordConflicts(zones: ParsedZones, gateway: GatewayNames): readonly Problem[] {
   return rules.reduce(
     (found, rule) => {
-      const errors = found.filter(({ isWarning, deployedAs }) => !isWarning && !deployedAs);
+      const errors = found.filter(({ isWarning, finding }) => !isWarning && !finding);
       const fixed = new Set(errors.map(({ path }) => path));
       const stays = ({ path }: Pick<ParsedRecord, "path">): boolean => !fixed.has(path);
       const rest = zones.zones.map((zone) => ({

@@ -1,10 +1,8 @@
-import { tolerateDeployed } from "../../../config/checks/common/tolerance";
-import type { JsonObject } from "../../../config/base/json";
 import { validate } from "../../../config/validate";
 import type { Sections } from "../../../tests/support/featureExamples";
 import { settingsInput } from "../../../tests/support/settings";
 import { features } from "../..";
-import { keycloak, planOf, sectionsWith, wiki } from "./stacks";
+import { keycloak, sectionsWith, wiki } from "./stacks";
 
 const reserved = "hybrid-deployment";
 const owner = { username: "owner", email: "family@example.org", groups: ["admins"] };
@@ -25,24 +23,11 @@ const models = {
   proxy: { kind: "oauth2-proxy" as const, adminGroup: reserved },
 };
 
-/** @param state undefined tolerates everything */
-const validated = (more: Sections, state: readonly JsonObject[] | undefined) =>
-  validate(
-    sectionsWith({ ...login(), ...more }),
-    features,
-    undefined,
-    tolerateDeployed(() => state),
-  );
+const validated = (more: Sections, goesOn = false) =>
+  validate(sectionsWith({ ...login(), ...more }), features, undefined, { goesOn });
 
-const refusedPaths = (more: Sections, state: readonly JsonObject[] = []): readonly string[] =>
-  validated(more, state).problems.map(({ path }) => path);
-
-function stateOf(more: Sections): readonly JsonObject[] {
-  const { settings, problems } = validated(more, undefined);
-  if (settings === undefined) throw new Error(JSON.stringify(problems));
-  const { objects = [] } = planOf(settings);
-  return objects.map((inputs) => ({ urn: `core/v1:${inputs.kind}::login`, inputs }) as JsonObject);
-}
+const refusedPaths = (more: Sections): readonly string[] =>
+  validated(more).problems.map(({ path }) => path);
 
 it.each<[string, Sections]>([
   ["login.people[1].username", withGuest({ username: owner.email })],
@@ -61,23 +46,11 @@ it.each<[string, Sections]>([
   ["inference.proxy.adminGroup", settingsInput({ inference: models })],
   ["tenants[0].group", tenant({ group: reserved })],
   ["tenants[0].group", tenant({ name: reserved })],
-])("refuses a clash at %s unless it is deployed (%#)", (path, more) => {
+])("a clash at %s stops a deployment, and no repair (%#)", (path, more) => {
   expect(refusedPaths(more)).toEqual([path]);
-  expect(refusedPaths(more, stateOf(withGuest({})))).toEqual([path]);
-  const { problems, warnings } = validated(more, stateOf(more));
+  const { problems, warnings } = validated(more, true);
   expect(problems).toEqual([]);
-  expect(warnings.filter(({ deployedAs }) => deployedAs).map((warning) => warning.path)).toEqual([
-    path,
-  ]);
-});
-
-it("refuses an address that moves from the person with that user name to another one", () => {
-  const before = withGuest(
-    { username: owner.email, email: owner.email },
-    { email: "me@example.org" },
-  );
-  const refused = refusedPaths(withGuest({ username: owner.email }), stateOf(before));
-  expect(refused).toEqual(["login.people[1].username"]);
+  expect(warnings.filter(({ finding }) => finding).map((warning) => warning.path)).toEqual([path]);
 });
 
 it.each<[string, Sections]>([
@@ -94,7 +67,7 @@ it.each<[string, Sections]>([
     { login: { ...keycloak, userGroup: reserved }, ...tenant({ group: reserved }) },
   ],
 ])("accepts %s", (_, more) => {
-  const { problems, warnings } = validated(more, []);
+  const { problems, warnings } = validated(more);
   expect([
     ...problems,
     ...warnings.filter(({ message }) => message.includes("expected another")),
@@ -110,7 +83,7 @@ it.each<[string, object]>([
   ["username", { username: "anonymoususer" }],
   ["groups[1]", { groups: ["users", "authentik Admins"] }],
 ])("warns of a built-in name in %s", (key, more) => {
-  const { problems, warnings } = validated(withGuest(more), []);
+  const { problems, warnings } = validated(withGuest(more));
   expect(problems).toEqual([]);
   expect(warnings.map(({ path }) => path)).toContain(`login.people[1].${key}`);
 });

@@ -1,12 +1,10 @@
 import { devicePluginValues } from "../../../components/inference/gpuChartValues";
 import { machinePatch } from "../../../components/talos/machine";
-import { tolerateDeployed } from "../../../config/checks/common/tolerance";
-import { type Json, objectsAt } from "../../../config/base/json";
 import { hasGpu } from "../../../config/model/nodes/labels";
+import { offeredExemption } from "../../../config/problems/exemption";
 import { validate } from "../../../config/validate";
 import { rulesConfiguration } from "../../../policies/engine/stackConfiguration";
 import { nodesWithCards } from "../../support/cards";
-import { recordedText } from "../../support/recordedState";
 import { settings, settingsInput } from "../../support/settings";
 
 const gtx1080 = { deviceId: "10de:1b80", memoryMiB: 8_192 };
@@ -17,14 +15,15 @@ const small = { ...rtx3060, memoryMiB: 12_288 };
 function verdict(
   cards: readonly object[],
   weightsMiB: number,
-  state: Json = {},
+  exemptions: readonly object[] = [],
 ): readonly string[] {
   const models = [{ name: "qwen3:32b", weightsMiB, cacheKiBPerToken: 128 }];
   const { problems, warnings } = validate(
-    settingsInput({ nodes: nodesWithCards(...cards), inference: { models } }),
-    undefined,
-    undefined,
-    tolerateDeployed(() => objectsAt(state, "deployment", "resources")),
+    settingsInput({
+      nodes: nodesWithCards(...cards),
+      inference: { models },
+      policy: { exemptions },
+    }),
   );
   return [...problems, ...warnings.filter(({ path }) => path.includes(".gpu"))].map(
     ({ path, message, isWarning }) => `${isWarning ? "warning " : ""}${path}: ${message}`,
@@ -62,11 +61,12 @@ it.each([
   expect(validate(settingsInput({ nodes })).problems).toMatchObject([{ path }]);
 });
 
-it("warns of a deployed old card, and refuses a second node with one", () => {
-  const state = recordedText("fe4f3618", "state.json").replaceAll("10de:2b85", gtx1080.deviceId);
-  expect(
-    verdict([gtx1080, gtx1080], 2_000, JSON.parse(state) as Json).map((one) => one.split(":")[0]),
-  ).toEqual(["nodes[5].gpu.deviceId", "warning nodes[4].gpu.deviceId"]);
+it("an exemption allows the old card of one node, and not that of a second node", () => {
+  const { name } = nodesWithCards(gtx1080, gtx1080)[4] as { name: string };
+  const exemption = offeredExemption("gpus-are-supported", `node '${name}'`);
+  expect(verdict([gtx1080, gtx1080], 2_000, [exemption]).map((one) => one.split(":")[0])).toEqual([
+    "nodes[5].gpu.deviceId",
+  ]);
 });
 
 it("lets the pack accept two cards with different driver branches", () => {

@@ -3,9 +3,7 @@ import path from "node:path";
 import { unmetNeeds } from "../../../cli/commands/restore/unmetNeeds";
 import { validateMachineConfigs } from "../../../cli/deploy/render/machineConfigs";
 import { talosPage, withOwnedFieldTable } from "../../../cli/schema/ownedFieldTable";
-import type { JsonObject } from "../../../config/base/json";
 import { root } from "../../../config/base/root";
-import { tolerateDeployed } from "../../../config/checks/common/tolerance";
 import { ownedFields, patchedFields } from "../../../config/model/nodes/ownedFields";
 import type { Settings } from "../../../config/sections/settings";
 import { validate } from "../../../config/validate";
@@ -13,18 +11,13 @@ import { features } from "../../../features";
 import { exampleInput } from "../../support/examples";
 import { settings, settingsInput } from "../../support/settings";
 
-function problemsOf(input: Readonly<Record<string, unknown>>, state: readonly JsonObject[] = []) {
-  const { problems } = validate(
-    input,
-    features,
-    undefined,
-    tolerateDeployed(() => state),
-  );
+function problemsOf(input: Readonly<Record<string, unknown>>, goesOn = false) {
+  const { problems } = validate(input, features, undefined, { goesOn });
   return problems.filter(({ isWarning }) => !isWarning);
 }
 
-const pathsOf = (overrides: object, state?: readonly JsonObject[]): readonly string[] =>
-  problemsOf(settingsInput(overrides), state).map((problem) => problem.path);
+const pathsOf = (overrides: object, goesOn?: boolean): readonly string[] =>
+  problemsOf(settingsInput(overrides), goesOn).map((problem) => problem.path);
 
 describe("a patch of a field that the stack file owns", () => {
   const nameservers = { machine: { network: { nameservers: ["10.0.0.53"] } } };
@@ -148,23 +141,15 @@ describe("a discovery service behind the cluster's own Gateway", () => {
       { talosPatches: { all: [patch] } },
       "talosPatches.all[0].cluster.discovery.registries.service.endpoint",
     ],
-  ])("is refused as %j, until it is deployed", (overrides, at) => {
-    const inputs = { configPatches: [`endpoint: ${endpoint}`] };
-    const deployed = [
-      { urn: "urn::talos:machine/configurationApply:ConfigurationApply::a", inputs },
-    ];
-
+  ])("is refused as %j, except in a repair", (overrides, at) => {
     expect(pathsOf({ gateway, ...overrides })).toEqual([at]);
-    expect(pathsOf({ gateway, ...overrides }, deployed)).toEqual([]);
+    expect(pathsOf({ gateway, ...overrides }, true)).toEqual([]);
     expect(pathsOf(overrides)).toEqual([]);
   });
 });
 
 describe("an override that needs what a new cluster lacks", () => {
   const monitor = { serviceMonitor: { enabled: true } };
-  const running = [
-    { urn: "urn::kubernetes:helm.sh/v3:Release::a", inputs: { name: "cert-manager" } },
-  ];
   const rotation = { machine: { kubelet: { extraArgs: { "rotate-server-certificates": true } } } };
 
   it.each([
@@ -175,11 +160,11 @@ describe("an override that needs what a new cluster lacks", () => {
     { helmValues: { cilium: { dashboards: { enabled: true, namespace: "monitoring" } } } },
     { helmValues: { openbao: { global: { serverTelemetry: { prometheusOperator: true } } } } },
     { talosPatches: { all: [rotation] } },
-  ])("%j is refused for a new cluster only, and a restore names it", (overrides) => {
+  ])("%j stops a deployment, and a restore of the cluster names it", (overrides) => {
     const context = { stack: "main", settings: settings(overrides) };
 
     expect(pathsOf(overrides)).toHaveLength(1);
-    expect(pathsOf(overrides, running)).toEqual([]);
+    expect(pathsOf(overrides, true)).toEqual([]);
     expect(unmetNeeds(context, { isNewCluster: true })).toEqual([expect.stringContaining("needs")]);
     expect(unmetNeeds(context, { isNewCluster: false })).toEqual([]);
   });

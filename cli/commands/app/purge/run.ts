@@ -1,3 +1,4 @@
+import { nameFindings } from "../../../stack/findings";
 import type { Invocation } from "../../../stack/command";
 import { extended } from "../../../stack/context";
 import { purge, searches } from "./purge";
@@ -13,6 +14,7 @@ export async function run(
 ): Promise<number> {
   const { directory, stack, settings, state, options } = invocation;
   const [name = ""] = invocation.args;
+  nameFindings(invocation);
   requireAbsentFromStackFile(name, settings, stack);
   if (!options.keepBackups) requireOwnBackups(name, directory, stack);
   requireAbsentFromState(name, await state.decrypted(), stack);

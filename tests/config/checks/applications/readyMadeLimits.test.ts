@@ -4,8 +4,6 @@ import type { App } from "../../../../config/model/apps/app";
 import { resolveApp } from "../../../../config/model/apps/resolve";
 import type { AppSettings } from "../../../../config/sections/app";
 import { readyMadeLimits } from "../../../../config/checks/applications/readyMadeLimits";
-import type { Problem } from "../../../../config/problems/problem";
-import { tolerateDeployed } from "../../../../config/checks/common/tolerance";
 import { type JsonObject, objectsAt } from "../../../../config/base/json";
 import { dataWarnings } from "../../../../config/deployed/apps/changes";
 import { features } from "../../../../features";
@@ -19,10 +17,6 @@ const appOf = (use: string, keys?: object): App => resolveApp(own(use, keys), { 
 const containers = (app: App, key = "containers") =>
   objectsAt(podSpec(app) as unknown as JsonObject, key);
 const problemsOf = (use: string, keys: object) => readyMadeLimits({ apps: [own(use, keys)] });
-const isToleratedIn = (deployed: App, problem: Problem | undefined): boolean =>
-  tolerateDeployed(() => [
-    { urn: "hybrid:app:App$", inputs: podSpec(deployed) as unknown as JsonObject },
-  ])(problem?.deployedAs ?? []);
 
 it.each([
   ["bazel-remote", { files: { "/data/config.yaml": "" } }],
@@ -68,13 +62,12 @@ it.each([
   ["nextcloud", { user: 33 }],
   ["gitlab", { user: 1_000 }],
   ["inventree", { user: 1_000 }],
-])("refuses %s with %j, unless that is deployed", (use, keys) => {
+])("refuses %s with %j as a finding", (use, keys) => {
   expect(problemsWith(features, { nodes, apps: [own(use, keys)] })).toEqual([
     expect.stringContaining("does not support"),
   ]);
   const [problem] = problemsOf(use, keys);
-  expect(isToleratedIn(appOf(use), problem)).toBe(false);
-  expect(isToleratedIn(appOf(use, keys), problem)).toBe(true);
+  expect(problem?.finding?.name).toBe("images-take-their-overrides");
 });
 
 it("gives a data volume to Nextcloud's user, and warns if it hides deployed files", () => {
@@ -109,14 +102,10 @@ it.each([
   ["/usr/src/paperless/consume/alice", {}],
   ["/nas", { PAPERLESS_CONSUMPTION_DIR: "/nas/scans/" }],
   ["/nas/scans/alice", { PAPERLESS_CONSUMPTION_DIR: "/nas/scans/" }],
-])("refuses Paperless as root with a share at %s, unless that is deployed", (at, env) => {
+])("refuses Paperless as root with a share at %s as a finding", (at, env) => {
   const keys = { user: 0, env, shared: { [at]: "scans" } };
   const [problem] = problemsOf("paperless", keys).filter(({ isWarning }) => !isWarning);
-  const sharedStorage = { server: "nas", path: "/tank" };
-  const isToleratedAfter = (before: object): boolean =>
-    isToleratedIn({ ...appOf("paperless", { ...keys, ...before }), sharedStorage }, problem);
-  const earlier = [{}, { user: 1_000 }, { shared: { "/other": "scans" } }];
-  expect(earlier.map(isToleratedAfter)).toEqual([true, false, false]);
+  expect(problem?.finding).toMatchObject({ subject: `application 'paperless', ${at}` });
 });
 
 it("keeps the owners of SearXNG's files as root", () => {

@@ -1,0 +1,23 @@
+import * as pulumi from "@pulumi/pulumi";
+import type { ReadState } from "./base/pulumi/cli";
+import { goesOnAfterFindings } from "./base/pulumi/repairRun";
+import { isSimulated } from "./base/pulumi/simulatedRun";
+import { exportedResources } from "./base/pulumi/stackState";
+import type { Judging } from "./checks/common/judgeFindings";
+import { namespace } from "./file/stackKeys";
+import { parseSection } from "./file/stackText";
+import { exemptionsIn } from "./sections/policy";
+
+/** The empty state of an offline preview says nothing about the real stack. */
+const readState: ReadState = () => {
+  const resources = exportedResources();
+  const isOffline = isSimulated() && pulumi.runtime.isDryRun() && resources?.length === 0;
+  return isOffline ? undefined : resources;
+};
+
+/** For the program. `hybrid:policy` is in the stack's configuration, also if the settings are in code. */
+export const judgingOfRun = (): Judging => ({
+  goesOn: goesOnAfterFindings(),
+  readState,
+  exemptions: exemptionsIn(parseSection(new pulumi.Config(namespace).get("policy"))),
+});
