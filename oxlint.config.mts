@@ -66,8 +66,8 @@ const notInProduct: Pattern[] = [
   },
   {
     regex: "/untypedFix$",
-    importNames: ["setCommand", "removeCommand", "changesOf", "withStack"],
-    message: "Only owners' code states a fix as text. Use config/problems/fix.",
+    importNames: ["changesOf"],
+    message: "Do not parse the text of a fix. Use config/problems/fix.",
   },
 ];
 

@@ -162,7 +162,7 @@ if ! command -v find >/dev/null; then
 # The second search sees the data of a server that has started since the first.
 elif __NEEDS_DATA__ && [ -z "$(data_directories "$@")" ] && server_answers && [ -z "$(data_directories "$@")" ]; then
   echo "$*: expected the data directory of the server on port $port, got none that is readable. This backup lacks the database," \
-    "and the next restart can lose it. Fix: save a dump first (docs/apps.md#a-database-outside-its-volume)" >>__COPIES__/failed
+    "and the next restart can lose it. Fix: save a dump first (docs/applications/volume-databases.md#a-database-outside-its-volume)" >>__COPIES__/failed
 fi
 data_directories "$@" | while IFS= read -r live; do
   # An earlier step has a copy of it.

@@ -1,13 +1,6 @@
-import { type Change, changeCommand, changesFix, type Remedy, remedyText, typeOption } from "./fix";
+import { type Change, changesFix, type Remedy, remedyText, typeOption } from "./fix";
 
-/* For owners' code, which states fixes as text. The product states them with `fix.ts`. */
-
-/** The command that sets a value of the stack file. */
-export const setCommand = (path: string, value: string | number | boolean): string =>
-  changeCommand({ path, value });
-
-/** The command that removes a key or an entry of the stack file. */
-export const removeCommand = (path: string): string => changeCommand({ path });
+/* Reads a fix that is stated as text. New checks state theirs with `fix.ts`. */
 
 const word = String.raw`(?:'[^']*'|\\'|[\w./:-])+`;
 const command = new RegExp(
@@ -16,7 +9,7 @@ const command = new RegExp(
 );
 const unquote = (text: string): string => text.replaceAll(/'([^']*)'|\\(')/g, "$1$2");
 
-/** The changes that `setCommand` and `removeCommand` make in a fix. */
+/** The changes that the `pulumi config` commands in a text make. */
 export const changesOf = (fix: string): readonly Change[] =>
   [...fix.matchAll(command)].map(([, type, key = "", quoted]) => {
     const path = unquote(key).replace("hybrid:", "");
@@ -27,7 +20,7 @@ export const changesOf = (fix: string): readonly Change[] =>
   });
 
 /** Adds the stack to the `pulumi config` commands in a text. Without it, they change the selected stack. */
-export const withStack = (text: string, stack: string): string =>
+const withStack = (text: string, stack: string): string =>
   text.replaceAll(/pulumi config (set|rm)(?= --(?!stack))/g, `$& --stack ${stack}`);
 
 /** The remedy of a fix that is stated as text. */

@@ -12,6 +12,7 @@ const otherFolders: readonly string[] = [
   "features",
   "lab",
   "lib",
+  "migrations",
   "node_modules",
   "policies",
   "sdks",

@@ -85,10 +85,6 @@ const linkedFrom = (page: string): readonly string[] =>
     .filter((file) => file !== "")
     .map((file) => path.join(path.dirname(page), file));
 
-/** A page at the top of `docs/` only keeps a former path working. */
-const isPointer = (page: string): boolean =>
-  path.dirname(page) === "docs" && page !== "docs/README.md";
-
 const sources = files.filter(
   (file) =>
     /\.(ts|js|py|sh|ya?ml)$|^Makefile$/.test(file) && !file.startsWith("tests/compatibility/"),
@@ -101,7 +97,7 @@ it("the index of the manual or of the runbooks links to each page", () => {
     index,
     ...linkedFrom(index),
   ]);
-  const manual = pages.filter((page) => page.startsWith("docs/") && !isPointer(page));
+  const manual = pages.filter((page) => page.startsWith("docs/"));
   expect(manual.filter((page) => !linked.includes(page))).toEqual([]);
 });
 
@@ -114,33 +110,10 @@ it("messages and comments name only pages and sections that exist", () => {
   expect(missing).toEqual([]);
 });
 
-describe("the paths in an owner's files and in deployed objects", () => {
+it("the paths on printed sheets and in alerts keep working", () => {
   const frozen = captures(textOf("tests/compatibility/manual.txt"), /^(docs\/.+)/gm);
-
-  it("keep working", () => {
-    expect(frozen).toContain("docs/runbooks/vault.md");
-    expect(frozen.filter((link) => isBroken("README.md", link))).toEqual([]);
-  });
-
-  it("are the only ones that have a pointer", () => {
-    const frozenPages = frozen.map((link) => link.replace(/#.*/, ""));
-    expect(pages.filter((page) => isPointer(page) && !frozenPages.includes(page))).toEqual([]);
-  });
-});
-
-describe("a pointer to a moved page", () => {
-  it("is linked from no page", () => {
-    expect(pages.filter((page) => linkedFrom(page).some(isPointer))).toEqual([]);
-  });
-
-  it("is named only by sources whose text is deployed", () => {
-    expect(sources.filter((file) => pathsNamedIn(file).some(isPointer)).toSorted()).toEqual([
-      "catalog/apps/nextcloud.ts",
-      "components/apps/databaseCopy.sh",
-      "features/login/authentik/apply.py",
-      "features/postgres/plan.ts",
-    ]);
-  });
+  expect(frozen).toContain("docs/runbooks/disaster.md");
+  expect(frozen.filter((link) => isBroken("README.md", link))).toEqual([]);
 });
 
 it("the newest release in the changelog has the number in package.json", () => {

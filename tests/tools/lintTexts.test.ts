@@ -8,7 +8,7 @@ it.each([
   [
     "README.md",
     "`hybrid preview`, `make test`, `kubectl logs -l a=b --tail 99`, `kubectl logs a`",
-    ["npx -y hybrid up", "make test", "kubectl -n a logs -l a=b"],
+    ["npx -y hybrid up", "make preview", "kubectl -n a logs -l a=b"],
   ],
   [
     "CONTRIBUTING.md",

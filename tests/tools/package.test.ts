@@ -231,7 +231,7 @@ it("a package that npm has not built names the fix, without a stack trace", () =
 });
 
 describe("the project", () => {
-  it("has the overrides that the pipelines of earlier releases name", () => {
+  it("has the overrides that the manual's 'hybrid plan-guard' names", () => {
     writeProjectFiles(directory);
     expect(readOverrides(readFileSync(path.join(directory, "plan-guard.yaml")))).toEqual([]);
   });

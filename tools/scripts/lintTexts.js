@@ -8,12 +8,10 @@ const texts = globSync(
     "{README,CONTRIBUTING}.md",
     "*.yaml",
     "{docs,examples,policies}/**/*.{md,yml,yaml}",
-    "{cli,components,config,drills,features,lab,policies,released,simulation}/**/*.ts",
+    "{cli,components,config,drills,features,lab,migrations,policies,simulation}/**/*.ts",
   ],
   { exclude },
 );
-const aboutMake =
-  /^(CONTRIBUTING|docs\/(development\/benchmarks|operate\/older-releases|reference\/commands)|cli\/schema\/commandReference)|\bbench\//;
 
 const rules = [
   {
@@ -32,11 +30,12 @@ const rules = [
     fix: "add --allow-git=root after the npm command",
   },
   {
-    files: texts.filter((file) => !aboutMake.test(file)),
+    // That page has commands for the clone before its update.
+    files: texts.filter((file) => file !== "docs/operate/older-releases.md"),
     patterns: [
       /\bmake (preview|lab|doctor|credentials|upgrade|replace-node|recover|render|plan-guard|tools|(state|app)-\w+)\b/,
     ],
-    problem: "works only in a clone",
+    problem: "is no target of make",
     fix: "name the command of hybrid",
   },
   {

@@ -23,5 +23,5 @@ checksums=$(find "${sources[@]}" -name node_modules -prune -o \
 mkdir -p .tools/cache
 # Standard output of a preview can be JSON for another program.
 tools/scripts/step.sh program-types "checking types (once after each change of the code)" \
-  "correct these errors, or add --skip-types (for make: TYPES=0) to skip the check" tsc --project tools/scripts/tsconfig.program.json >&2
+  "correct these errors, or add --skip-types to skip the check" tsc --project tools/scripts/tsconfig.program.json >&2
 echo "$checksums" >"$passed"

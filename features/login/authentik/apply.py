@@ -110,4 +110,4 @@ except Failure as failure:
     message = str(failure)
     for secret in [*secrets.values(), first_password]:
         message = message.replace(secret, "<secret>")
-    sys.exit(f"hybrid:login: {message[:1500]}. Fix: see docs/login.md#when-the-blueprint-fails")
+    sys.exit(f"hybrid:login: {message[:1500]}. Fix: see docs/features/login.md#when-the-blueprint-fails")

@@ -13,7 +13,7 @@ afterAll(() => {
 
 it.each([
   ["accepts a setting of Talos", "{ sysctls: { vm.max_map_count: '262144' } }", 0, ""],
-  ["rejects a misspelt setting", "{ sysctlz: { a: '1' } }", 1, "sysctlz"],
+  ["rejects a misspelt setting", "{ sysctlz: { a: '1' } }", 2, "sysctlz"],
 ])("hybrid render %s in talosPatches", async (_, machine, expectedCode, message) => {
   const stackFile = readFileSync(path.join(root, "Pulumi.prod.yaml"), "utf8");
   const patches = `  hybrid:talosPatches: { all: [{ machine: ${machine} }] }\n`;

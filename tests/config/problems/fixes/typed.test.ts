@@ -9,7 +9,6 @@ import {
 } from "../../../../config/problems/fix";
 import { printedFix } from "../../../../config/problems/printedFix";
 import type { Problem } from "../../../../config/problems/problem";
-import { setCommand } from "../../../../config/problems/untypedFix";
 import { parseStackFile } from "../../../../config/file/stackText";
 
 /** A file without a stack, so that changes are printed as edits. */
@@ -56,12 +55,12 @@ it.each(forms)("prints %j for a stack, and for its file", (fix, ...expected) => 
   expect(printed(fix)).toEqual(expected);
 });
 
-it.each(forms)("prints the text of %j alike, as owners' code states it", ({ fix }, ...expected) => {
+it.each(forms)("prints the text of %j alike without its remedy", ({ fix }, ...expected) => {
   expect(printed({ fix })).toEqual(expected);
 });
 
-it("prints the text if owners' code has replaced it", () => {
-  const replaced = { ...removalFix("network.mtu"), fix: setCommand("network.mtu", 2) };
+it("prints the text if it differs from the remedy", () => {
+  const replaced = { ...removalFix("network.mtu"), fix: settingFix("network.mtu", 2).fix };
   expect(printed(replaced)).toEqual(printed(settingFix("network.mtu", 2)));
 });
 
