@@ -9,7 +9,7 @@ const texts = globSync(
     "{README,CONTRIBUTING}.md",
     "*.yaml",
     "{docs,examples,policies}/**/*.{md,yml,yaml}",
-    "{cli,components,config,drills,features,lab,policies,released,simulation}/**/*.ts",
+    "{cli,components,config,drills,features,lab,migrations,policies,simulation}/**/*.ts",
   ],
   { cwd: root, exclude: (name) => /(^|\/)(node_modules|tests)$/.test(name) },
 ).map((file) => ({ file, text: readFileSync(path.join(root, file), "utf8") }));
