@@ -7,34 +7,24 @@ import { features } from "./features";
 /** The whole program: creates everything that the stack file describes, and the resources of `custom/index.ts`. */
 export const hybridStack = (): StackOutputs => createProgram(features);
 
-export { features, type StackOutputs };
+export type { StackOutputs };
 export { App, type AppArgs } from "./components/app";
 export type { ClusterSecrets, HybridClusterInputs } from "./components/cluster/defaults";
 export type { CustomContext } from "./components/stack/custom";
-export { EtcdSnapshots, type EtcdSnapshotsArgs } from "./components/services/etcdSnapshots";
-export { createFeatures, type FeaturesArgs } from "./components/features/createFeatures";
-export { GaleraDns, type GaleraDnsArgs } from "./components/galeraDns";
+export { EtcdSnapshots } from "./components/services/etcdSnapshots";
+export { GaleraDns } from "./components/galeraDns";
 export { guardChanges } from "./components/guards/changeGuard";
-export {
-  GpuInference,
-  type GpuInferenceArgs,
-  type InferenceInCluster,
-} from "./components/gpuInference";
+export { GpuInference, type InferenceInCluster } from "./components/gpuInference";
 export { homeAccess } from "./components/home/homeAccess";
-export { HybridCluster, type HybridClusterArgs } from "./components/hybridCluster";
+export { HybridCluster } from "./components/hybridCluster";
 export type { InCluster } from "./components/services/inCluster";
 export { type MockedResource, type MockedRun, setMocks } from "./components/run/mocks";
 export { PersistentAuth, type PersistentAuthArgs } from "./components/cluster/persistentAuth";
-export { CertManager, type CertManagerArgs } from "./components/platform/certManager";
-export { ClusterNetwork, type ClusterNetworkArgs } from "./components/platform/clusterNetwork";
-export { ClusterStorage, type ClusterStorageArgs } from "./components/platform/clusterStorage";
 export { sharedGateway, type SharedGatewayArgs } from "./components/platform/sharedGateway";
-export { ProviderDns, type ProviderDnsArgs } from "./components/services/providerDns";
-export { TalosNode, type TalosNodeArgs, type WorkerArgs } from "./components/talosNode";
-export { Vault, type VaultArgs } from "./components/vault";
-export { vendorProviders } from "./components/machines/vendorProviders";
+export { ProviderDns } from "./components/services/providerDns";
+export { TalosNode, type WorkerArgs } from "./components/talosNode";
+export { Vault } from "./components/vault";
 export type { WrittenApp } from "./config/sections/app";
-export { gatewayApiChart } from "./config/base/kubernetes/gatewayApiChart";
 export { loadConfig, type Secrets } from "./config/load";
 export type { Settings } from "./config/sections/settings";
 export type { ClusterSettings } from "./config/settingsInCode";

@@ -27,16 +27,6 @@ export interface ContainerSize {
   readonly requestMillicores: number;
   readonly requestMiB: number;
   readonly limitMiB: number;
-  /**
-   * A number or undefined; `SizeWithPeak` has the exact type. Features of 0.4.0 read and write this member, and those of
-   * 0.3.0 add up `size[key]` for any key. Only `any` allows both.
-   */
-  // oxlint-disable-next-line typescript/no-explicit-any
-  readonly peakMiB?: any;
-}
-
-/** A size in a chart's entry. */
-export interface SizeWithPeak extends ContainerSize {
   /** The part of the limit for short peaks. The sum of the limits on a VPS leaves it out. */
   readonly peakMiB?: number;
 }
@@ -53,7 +43,7 @@ export interface ChartContainer {
   /** Path of its resources; undefined if the chart cannot set them. */
   readonly resources: ValuePath | undefined;
   /** The size in this cluster. */
-  readonly size?: SizeWithPeak;
+  readonly size?: ContainerSize;
   readonly ports?: readonly number[];
   /** Ports that exist only while their switch is on. */
   readonly optionalPorts?: readonly (ChartSwitch & { readonly port: number })[];
@@ -183,7 +173,7 @@ export interface InstalledChart extends Chart {
 
 type Options = Partial<Omit<ChartWorkload, "name">> & {
   readonly container?: string;
-  readonly size?: SizeWithPeak;
+  readonly size?: ContainerSize;
   readonly ports?: readonly number[];
   readonly isLimitedByDefault?: true;
   /** Default of the value `enabled` of the workload. */

@@ -24,7 +24,7 @@ import { homePartOf } from "./apps/home";
 import { volumeClaims } from "./apps/claims";
 import { admitCallers, knativeAddresses, knativeService } from "./apps/knativeService";
 import { labelsOf } from "./workloads/appNames";
-import { type BackupSecrets, prepareVolumeBackups, volumeBackups } from "./apps/volumeBackups";
+import { volumeBackups } from "./apps/volumeBackups";
 import { allowedRequests } from "../config/sections/values/appCalls";
 import { ciliumPolicy } from "../config/base/kubernetes/ciliumPolicy";
 import { wasReleasedWithoutDatabase } from "../migrations/state/databases";
@@ -35,9 +35,11 @@ import { openRegistryCaches } from "./apps/registry";
 import { allRoutes } from "./routing/routes";
 import { appServices } from "./apps/services";
 import { appShareClaims } from "./apps/sharedVolume";
+import type { BackupServer } from "./backup/server";
 import type { SharedSecret } from "./features/context";
 import { homeAccessLabel } from "./home/names";
 import { operatorObject } from "./kubernetes/operatorObject";
+import { rejectOtherArguments, requireArguments } from "./run/arguments";
 import { readsSecretsLabel } from "./secrets/serviceSecret";
 import { servicesMountOf } from "./vault/external";
 
@@ -64,13 +66,22 @@ export interface AppArgs {
     >;
   /** Values of `{config: <key>}`, by key. */
   readonly configSecrets?: Readonly<Record<string, pulumi.Output<string>>>;
-  /** Keys of the bucket in `hybrid:appBackups`, and `appBackupPassword`. Only the backup server gets them. */
-  readonly backupSecrets?: BackupSecrets | undefined;
+  /** Receives the backups of its volumes. */
+  readonly backupServer?: BackupServer | undefined;
   /** What the features have generated for the applications of the stack file. */
   readonly featureSecrets?: readonly SharedSecret[];
   /** The resources that it waits for, besides `dependsOn` of the options. */
   readonly dependenciesOf?: (app: Omit<ResolvedApp, "path">) => pulumi.Resource[];
 }
+
+const argumentNames: readonly (keyof AppArgs)[] = [
+  "app",
+  "settings",
+  "configSecrets",
+  "backupServer",
+  "featureSecrets",
+  "dependenciesOf",
+];
 
 /**
  * An application of the owner: namespace, workload, volumes, secrets, network policy, Service and route.
@@ -81,7 +92,11 @@ export class App extends pulumi.ComponentResource {
   public readonly urls: readonly string[];
 
   public constructor(name: string, args: AppArgs, opts?: pulumi.ComponentResourceOptions) {
-    const { settings } = args;
+    orRefuse(() => {
+      requireArguments("App", args, ["app", "settings"]);
+      rejectOtherArguments("App", args, argumentNames);
+    });
+    const { settings, backupServer } = args;
     const listed = resolvedAppsOf(settings).find(({ entry }) => isDeepStrictEqual(entry, args.app));
     const resolved = listed ?? orRefuse(() => declareInCode(args.app, settings));
     const app = withClusterFacts(resolved.app, settings);
@@ -106,7 +121,7 @@ export class App extends pulumi.ComponentResource {
     }
 
     // What its pods need: volumes, files and secrets.
-    const hasClaimBackups = settings.backup !== undefined && args.backupSecrets !== undefined;
+    const hasClaimBackups = settings.backup !== undefined && backupServer !== undefined;
     const needs: pulumi.Resource[] = [
       namespace,
       ...volumeClaims(name, app, inNamespace, hasClaimBackups),
@@ -117,11 +132,8 @@ export class App extends pulumi.ComponentResource {
 
     const { appBackups } = settings;
     const hasVolumes = Object.keys(app.volumes).length > 0;
-    if (hasVolumes && appBackups !== undefined && args.backupSecrets !== undefined) {
-      const provider = this.getProvider("kubernetes:core/v1:Namespace");
-      const shared = { providers: provider ? [provider] : [], dependsOn: opts?.dependsOn ?? [] };
-      prepareVolumeBackups(settings, args.backupSecrets, shared);
-      volumeBackups(name, app, appBackups, args.backupSecrets, inNamespace);
+    if (hasVolumes && appBackups !== undefined && backupServer !== undefined) {
+      volumeBackups(name, app, appBackups, backupServer, inNamespace);
     }
     const configuration = appConfiguration(name, app, {
       configSecrets: args.configSecrets ?? {},

@@ -1,9 +1,6 @@
 import { charts } from "../catalog";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type Dependencies, dependenciesOf } from "./run/dependencies";
-import type { Settings } from "../config/sections/settings";
-import type { DnsCredentials } from "./dns/credentials";
 import { externalDnsValues, pdnsWebhookValues, powerDnsOperatorValues } from "./dns/chartValues";
 import { backupSummary } from "./dns/databaseObjects";
 import { type BackupKeys, createGaleraDatabase } from "./dns/galeraDatabase";
@@ -14,28 +11,10 @@ import { networkPolicies } from "./dns/networkPolicies";
 import { createZones } from "./dns/zones";
 import { planZones } from "../config/model/dns/plan";
 import { placementOf } from "../config/model/nodes/placement";
-import {
-  backupKeysOf,
-  type InCluster,
-  joinCluster,
-  requireSetting,
-  type WithInputs,
-} from "./services/inCluster";
+import { backupKeysOf, type InCluster, joinCluster, requireSetting } from "./services/inCluster";
 import { installChart } from "./helm/charts";
+import type { HybridCluster, NodeSummary } from "./hybridCluster";
 import { openDigest } from "./workloads/configHash";
-
-/** The complete arguments. With `{ cluster }`, they come from that cluster. */
-export interface GaleraDnsArgs extends Dependencies {
-  /** A validated stack file with at least one zone. */
-  readonly settings: Pick<Settings, "dns" | "nodes" | "network"> &
-    Partial<Pick<Settings, "cluster" | "backup">>;
-  /** The passwords of the database, and the key of the API of PowerDNS. A PersistentAuth has them. */
-  readonly credentials: DnsCredentials;
-  /** Required if the stack file configures backups. */
-  readonly backupKeys?: BackupKeys | undefined;
-  /** All nodes. Only the addresses of nodes with a name server are used, and they must be public. */
-  readonly nodes: readonly { readonly name: string; readonly address: pulumi.Input<string> }[];
-}
 
 /** Authoritative DNS for the owner's zones. It answers as long as one name server runs. */
 export class GaleraDns extends pulumi.ComponentResource {
@@ -48,26 +27,13 @@ export class GaleraDns extends pulumi.ComponentResource {
 
   /**
    * @param name the prefix of the names of its resources
-   * @param inputs a cluster with `dns.zones`, or the complete arguments
+   * @param args a cluster with `dns.zones`
    */
-  public constructor(
-    name: string,
-    inputs: WithInputs<GaleraDnsArgs> | InCluster,
-    options?: pulumi.ComponentResourceOptions,
-  ) {
-    const [args, opts] = joinCluster(
-      {
-        type: "GaleraDns",
-        name,
-        expand: argsFromCluster,
-        section: ({ settings }) => ({ dns: settings.dns }),
-      },
-      inputs,
-      options,
-    );
-    const { settings, credentials, backupKeys, nodes } = args;
+  public constructor(name: string, args: InCluster, options?: pulumi.ComponentResourceOptions) {
+    const component = { type: "GaleraDns", name, read: requireZonesAndKeys };
+    const { needs: backupKeys, dependsOn, opts } = joinCluster(component, args, options);
+    const { settings, auth: credentials, nodes } = args.cluster;
     const { dns } = settings;
-    const dependsOn = dependenciesOf(args);
     const plans = planZones(dns);
     const zoneNames = plans.map((plan) => plan.name);
     super("hybrid:dns:GaleraDns", name, { zoneNames }, opts);
@@ -109,7 +75,7 @@ export class GaleraDns extends pulumi.ComponentResource {
       // ExternalDNS cannot create zones, only records.
       { parent: this, dependsOn: [...api, ...zones] },
     );
-    createChallengeSolver(name, args, this);
+    createChallengeSolver(name, args.cluster, dependsOn, this);
 
     const signedZones = plans.filter(({ dnssec }) => dnssec).map((plan) => plan.name);
     this.nameServers = Object.fromEntries(
@@ -125,15 +91,16 @@ export class GaleraDns extends pulumi.ComponentResource {
   }
 }
 
-function argsFromCluster({ cluster }: InCluster): GaleraDnsArgs {
-  const { settings, auth: credentials, nodes } = cluster;
-  requireSetting("dns.zones", settings.dns.zones[0], "GaleraDns");
-  return { settings, credentials, nodes, backupKeys: backupKeysOf(cluster, settings.dns.backup) };
+/** @returns the keys of the bucket, if backups are configured */
+function requireZonesAndKeys(cluster: HybridCluster): BackupKeys | undefined {
+  const { zones, backup } = cluster.settings.dns;
+  requireSetting("dns.zones", zones[0], "GaleraDns");
+  return backupKeysOf(cluster, backup);
 }
 
 /** @throws ResourceError of the component, if no node has the name */
 function nodeAddress(
-  nodes: GaleraDnsArgs["nodes"],
+  nodes: readonly NodeSummary[],
   nodeName: string,
   component: pulumi.Resource,
 ): pulumi.Output<string> {
@@ -144,7 +111,7 @@ function nodeAddress(
       component,
     );
   }
-  return pulumi.output(node.address);
+  return node.address;
 }
 
 /** Creates the namespace with its network policies. */
@@ -175,17 +142,21 @@ function createNamespace(
 }
 
 /** Creates the webhook by which cert-manager solves DNS-01 challenges, and its copy of the API key. */
-function createChallengeSolver(name: string, args: GaleraDnsArgs, parent: pulumi.Resource): void {
-  const dependsOn = dependenciesOf(args);
+function createChallengeSolver(
+  name: string,
+  { settings, auth }: HybridCluster,
+  dependsOn: readonly pulumi.Resource[],
+  parent: pulumi.Resource,
+): void {
   const apiKey = new k8s.core.v1.Secret(
     `${name}-challenge-key`,
     {
       metadata: { name: apiKeySecret.name, namespace: charts.pdnsWebhook.namespace },
-      stringData: { [apiKeySecret.key]: args.credentials.dnsApiKey },
+      stringData: { [apiKeySecret.key]: auth.dnsApiKey },
     },
     { parent, dependsOn: [...dependsOn] },
   );
-  const values = pdnsWebhookValues(placementOf(args.settings));
+  const values = pdnsWebhookValues(placementOf(settings));
   installChart(`${name}-webhook`, charts.pdnsWebhook, values, {
     parent,
     dependsOn: [...dependsOn, apiKey],

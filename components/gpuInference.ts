@@ -1,13 +1,12 @@
 import { createHash } from "node:crypto";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type Dependencies, dependenciesOf } from "./run/dependencies";
 import { type CoreLogin, coreLoginOf } from "../config/model/features/coreLogin";
 import { ciliumPolicy } from "../config/base/kubernetes/ciliumPolicy";
 import type { Settings } from "../config/sections/settings";
-import { clientSecretIn } from "./features/clientSecret";
-import type { SharedSecret } from "./features/context";
-import { type InCluster, joinCluster, requireSetting, type WithInputs } from "./services/inCluster";
+import type { HybridCluster } from "./hybridCluster";
+import { requireArguments } from "./run/arguments";
+import { type InCluster, joinCluster, requireSetting } from "./services/inCluster";
 import { createClientSecrets, createLoginSecret } from "./inference/clientSecrets";
 import { createGpuStack } from "./inference/gpuStack";
 import { deploymentSpec, pullSpec } from "./inference/modelServer";
@@ -31,21 +30,12 @@ import { ownNameRules } from "../config/base/kubernetes/networkRules";
 import { hasGpu } from "../config/model/nodes/labels";
 import { proxmoxStorageClass } from "../config/model/storage/volumeClasses";
 
-/** The complete arguments. With `InferenceInCluster`, they come from the cluster. */
-export interface GpuInferenceArgs extends Dependencies {
-  /** A validated stack file with a GPU node. */
-  readonly settings: Pick<Settings, "inference" | "nodes" | "gateway" | "vault"> &
-    Partial<Pick<Settings, "features">>;
-  /** Host name of the model API. */
-  readonly hostname: string;
-  /** What the features have generated. Required if the proxy uses `hybrid:login`. */
-  readonly featureSecrets?: readonly SharedSecret[];
-}
-
 /** The arguments for a cluster with `inference.hostname`. */
 export interface InferenceInCluster extends InCluster {
   /** Stores the API keys of the clients. */
   readonly vault: Vault;
+  /** The proxy's client secret at `hybrid:login`. Required if the proxy uses that login. */
+  readonly loginSecret?: pulumi.Input<string> | undefined;
 }
 
 /** For objects that need the GPU: a failed GPU must not stop the deployment. */
@@ -56,37 +46,27 @@ export class GpuInference extends pulumi.ComponentResource {
   /** Base URL for clients of the OpenAI API. */
   public readonly url: string;
 
-  /**
-   * @param name the prefix of the names of its resources
-   * @param inputs a cluster and its Vault, or the complete arguments
-   */
+  /** @param name the prefix of the names of its resources */
   public constructor(
     name: string,
-    inputs: WithInputs<GpuInferenceArgs> | InferenceInCluster,
+    args: InferenceInCluster,
     options?: pulumi.ComponentResourceOptions,
   ) {
-    const [args, opts] = joinCluster(
-      {
-        type: "GpuInference",
-        name,
-        expand: argsFromCluster,
-        section: ({ settings, hostname }) => ({ inference: { ...settings.inference, hostname } }),
-      },
-      inputs,
-      options,
-    );
-    const { settings, hostname } = args;
+    const read = (cluster: HybridCluster): string => checkedHostname(cluster.settings, args);
+    const component = { type: "GpuInference", name, read };
+    const { needs: hostname, dependsOn, opts } = joinCluster(component, args, options);
+    const { settings } = args.cluster;
     const { inference } = settings;
-    const dependsOn = dependenciesOf(args);
     super("hybrid:inference:GpuInference", name, { hostname }, opts);
     requireGpuNode(settings, this);
     const after = (...resources: pulumi.Resource[]) => ({ parent: this, dependsOn: resources });
+    const afterVault = after(...dependsOn, ...args.vault.ready);
 
-    const gpuStack = createGpuStack(name, inference.gpuStack, after(...dependsOn));
+    const gpuStack = createGpuStack(name, inference.gpuStack, afterVault);
     const namespace = new k8s.core.v1.Namespace(
       name,
       { metadata: { name: inferenceNamespace, labels: { ...readsSecretsLabel } } },
-      after(...dependsOn),
+      afterVault,
     );
     const inNamespace = after(namespace);
     const login = coreLoginOf(settings, "inference");
@@ -112,24 +92,22 @@ export class GpuInference extends pulumi.ComponentResource {
     createModelPulls(name, inference, after(modelVolume));
 
     const service = createService(name, inNamespace);
-    createRoute(name, args, after(service));
+    createRoute(name, hostname, settings, after(service));
 
     this.url = `https://${hostname}/v1`;
     this.registerOutputs({ url: this.url });
   }
 }
 
-function argsFromCluster({ cluster: { settings }, vault }: InferenceInCluster): GpuInferenceArgs {
-  const hostname = requireSetting(
-    "inference.hostname",
-    settings.inference.hostname,
-    "GpuInference",
-  );
-  return { settings, hostname, dependsOn: vault.ready };
+/** @throws RunError if a setting or an argument is missing */
+function checkedHostname(settings: Settings, args: InferenceInCluster): string {
+  const ofLogin = coreLoginOf(settings, "inference") ? ["loginSecret"] : [];
+  requireArguments("GpuInference", args, ["cluster", "vault", ...ofLogin]);
+  return requireSetting("inference.hostname", settings.inference.hostname, "GpuInference");
 }
 
 /** @throws ResourceError of the component */
-function requireGpuNode({ nodes }: GpuInferenceArgs["settings"], component: pulumi.Resource): void {
+function requireGpuNode({ nodes }: Settings, component: pulumi.Resource): void {
   if (nodes.some(hasGpu)) return;
   throw new pulumi.ResourceError(
     "hybrid:nodes: expected a node with a GPU for hybrid:inference, got none. Fix: add `gpu` to a home node, or remove `hostname` from hybrid:inference",
@@ -139,7 +117,7 @@ function requireGpuNode({ nodes }: GpuInferenceArgs["settings"], component: pulu
 
 function createNetworkPolicies(
   name: string,
-  { inference, gateway }: GpuInferenceArgs["settings"],
+  { inference, gateway }: Settings,
   login: CoreLogin | undefined,
   opts: pulumi.CustomResourceOptions,
 ): void {
@@ -162,12 +140,13 @@ function createNetworkPolicies(
 /** Creates the secrets by which the proxy authenticates clients: from `hybrid:login`, or else from Vault. */
 function createProxySecrets(
   name: string,
-  { settings, featureSecrets = [] }: GpuInferenceArgs,
+  { cluster: { settings }, loginSecret }: InferenceInCluster,
   login: CoreLogin | undefined,
   opts: pulumi.CustomResourceOptions,
 ): readonly pulumi.Resource[] {
-  const clientSecret = login && clientSecretIn(featureSecrets, inferenceNamespace, login);
-  if (clientSecret) return [createLoginSecret(name, login, clientSecret, opts)];
+  if (login !== undefined && loginSecret !== undefined) {
+    return [createLoginSecret(name, login, pulumi.secret(loginSecret), opts)];
+  }
   return createClientSecrets(name, settings.inference.proxy, settings.vault.refresh, opts);
 }
 
@@ -230,7 +209,8 @@ function createService(name: string, opts: pulumi.CustomResourceOptions): k8s.co
 
 function createRoute(
   name: string,
-  { hostname, settings: { gateway } }: GpuInferenceArgs,
+  hostname: string,
+  { gateway }: Settings,
   opts: pulumi.CustomResourceOptions,
 ): void {
   operatorObject(

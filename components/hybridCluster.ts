@@ -12,7 +12,7 @@ import { clusterAccess } from "./members/access";
 import {
   type ClusterSecrets,
   completeCluster,
-  type HybridClusterArgs,
+  type CompletedCluster,
   type HybridClusterInputs,
   secretsFrom,
 } from "./cluster/defaults";
@@ -26,7 +26,7 @@ import { transformKubernetesResources } from "./kubernetes/transformations";
 import { requireCheckpoints } from "./run/checkpoints";
 import { requireMigratedState } from "./run/migration";
 import { warnOfOldEngine } from "./run/oldEngine";
-import { PersistentAuth } from "./cluster/persistentAuth";
+import type { PersistentAuth } from "./cluster/persistentAuth";
 import { CertManager } from "./platform/certManager";
 import { featureCiliumValues } from "./platform/ciliumValues";
 import { ClusterNetwork } from "./platform/clusterNetwork";
@@ -35,13 +35,11 @@ import { gvisorRuntime } from "./platform/gvisorRuntime";
 import { sharedGateway } from "./platform/sharedGateway";
 import { publishedPorts } from "./gateway/publishedPorts";
 import { reportPendingSchematics } from "./talos/pendingSchematics";
-import type { TalosNode } from "./talosNode";
+import type { ClusterNode } from "./talosNode";
 
 // A component inherits only the transformations that exist at its creation. One of the owner's components may
 // contain the cluster.
 transformKubernetesResources();
-
-export type { HybridClusterArgs };
 
 /** A node in the stack output `nodes`. */
 export interface NodeSummary {
@@ -50,9 +48,6 @@ export interface NodeSummary {
   readonly role: Role;
   readonly address: pulumi.Output<string>;
 }
-
-/** @deprecated Use `NodeSummary`. */
-export type NodeRow = NodeSummary;
 
 /** The cluster: machines, Talos, and the network, storage and certificates in Kubernetes. */
 export class HybridCluster extends pulumi.ComponentResource {
@@ -73,7 +68,7 @@ export class HybridCluster extends pulumi.ComponentResource {
   /** Network, storage and cert-manager, which workloads depend on. */
   public readonly platform: readonly pulumi.Resource[];
   // Private, so that a cluster among the stack outputs does not export them.
-  readonly #args: HybridClusterArgs;
+  readonly #args: CompletedCluster;
   readonly #secrets: ClusterSecrets;
   readonly #members: MembersWithWorkers;
 
@@ -87,8 +82,8 @@ export class HybridCluster extends pulumi.ComponentResource {
     options?: pulumi.ComponentResourceOptions,
   ) {
     prepareRun();
-    const { args, opts } = orRefuse(() => completeCluster(name, inputs, options));
-    const { settings, auth, upgrade, hasGateway = true, now = new Date() } = args;
+    const args = orRefuse(() => completeCluster(name, inputs, options));
+    const { settings, auth, upgrade, opts } = args;
     super(resourceType.hybridCluster, name, policyInputs(settings, inputs.settings), opts);
     this.#args = args;
     this.#secrets = inputs.secrets ?? {};
@@ -100,7 +95,7 @@ export class HybridCluster extends pulumi.ComponentResource {
     this.nodes = members.nodes.map(summaryOf);
 
     // The access to both APIs.
-    const access = clusterAccess({ settings, auth, members, now });
+    const access = clusterAccess({ settings, auth, members, now: new Date() });
     this.endpoints = access.endpoints;
     this.kubeconfig = access.kubeconfig;
     this.talosconfig = access.talosconfig;
@@ -114,9 +109,7 @@ export class HybridCluster extends pulumi.ComponentResource {
     const inCluster = { parent: this, provider: this.kubernetes };
     const configurations = joinedConfigurations(members.nodes);
     this.network = createNetwork(name, args, this.mtu, configurations, inCluster);
-    if (hasGateway) {
-      sharedGateway(`${name}-network`, { settings, network: this.network, nodes: this.nodes });
-    }
+    if (inputs.hasGateway !== false) sharedGateway(`${name}-network`, { cluster: this });
     const { podNetwork } = this.network;
     const storage = new ClusterStorage(
       `${name}-storage`,
@@ -137,11 +130,7 @@ export class HybridCluster extends pulumi.ComponentResource {
 
   /** The keys and passwords that outlive the cluster. */
   public get auth(): PersistentAuth {
-    const { auth } = this.#args;
-    if (auth instanceof PersistentAuth) return auth;
-    throw new pulumi.RunError(
-      "auth: expected a PersistentAuth, got a part of one. Fix: pass the whole one to HybridCluster",
-    );
+    return this.#args.auth;
   }
 
   /** The image for `talosctl upgrade`, by the name of its node. */
@@ -192,12 +181,12 @@ function shapeOf(settings: Settings): object {
   };
 }
 
-function summaryOf({ hostname, site, role, address }: TalosNode): NodeSummary {
+function summaryOf({ hostname, site, role, address }: ClusterNode): NodeSummary {
   return { name: hostname, site, role, address };
 }
 
 /** The machine configurations of the nodes. A restore does not wait for a node that has not joined. */
-function joinedConfigurations(nodes: readonly TalosNode[]): pulumi.Resource[] {
+function joinedConfigurations(nodes: readonly ClusterNode[]): pulumi.Resource[] {
   return nodes
     .filter(({ hostname }) => !unjoinedNodes().includes(hostname))
     .map(({ configuration }) => configuration);
@@ -229,7 +218,7 @@ function createProvider(
 /** @param configurations those of the nodes */
 function createNetwork(
   name: string,
-  { settings, gatewayApiChart }: HybridClusterArgs,
+  { settings, gatewayApiChart }: CompletedCluster,
   mtu: MtuChain,
   configurations: readonly pulumi.Resource[],
   opts: pulumi.ComponentResourceOptions,

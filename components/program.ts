@@ -1,17 +1,11 @@
 // @lazyImports
-import * as pulumi from "@pulumi/pulumi";
 import { gatewayApiChart } from "../config/base/kubernetes/gatewayApiChart";
-import { loadConfig, type Secrets } from "../config/load";
+import { loadConfig } from "../config/load";
 import { failureImpactSummary } from "../config/model/cluster/failureImpact";
 import type { Features } from "../config/model/features/feature";
-import { generatorContract } from "../config/model/nodes/talosLibrary";
-import { hasSite } from "../config/model/nodes/topology";
 import { orRefuse, refuse } from "../config/problems/refusal";
-import type { Settings } from "../config/sections/settings";
 import { reportVolumeProblems } from "./apps/guard";
-import { PersistentAuth } from "./cluster/persistentAuth";
 import { guardChanges } from "./guards/changeGuard";
-import { withHelmValues } from "./helm/charts";
 import { HybridCluster } from "./hybridCluster";
 import { vendorProviders } from "./machines/vendorProviders";
 import { requireCheckpoints } from "./run/checkpoints";
@@ -35,16 +29,12 @@ function createResources(features: Features): StackOutputs {
   const { name } = settings.cluster;
   // Before the first resource, which waits for it.
   const fixedSettings = guardChanges(settings, upgrade).catch(refuse);
-  pulumi.runtime.registerStackTransformation(withHelmValues(settings.helmValues));
 
   const providers = vendorProviders(settings, secrets);
-  const auth = createAuth(settings, secrets);
   const cluster = new HybridCluster(
     name,
     {
       settings,
-      auth,
-      hcloudCsiToken: hasSite(settings, "vps") ? secrets.hcloudCsiToken : undefined,
       gatewayApiChart: gatewayApiChart(),
       // `createServices` creates it, after the DNS that its certificates need.
       hasGateway: false,
@@ -58,7 +48,7 @@ function createResources(features: Features): StackOutputs {
     dependsOn: [...cluster.platform],
   });
 
-  const stack = { settings, secrets, auth, cluster };
+  const stack = { settings, secrets, cluster };
   const services = createServices(stack);
   const applications = createApplications(stack, services, providers);
 
@@ -74,7 +64,7 @@ function createResources(features: Features): StackOutputs {
     nameServers: dns?.nameServers,
     dsCommands: dns?.dsCommands,
     backups: { dns: dns?.backups, secrets: vault.backups, etcd: etcdSnapshots.backups },
-    backupIdentity: (settings.backup ?? settings.dns.backup) && backupIdentity(auth.keys),
+    backupIdentity: (settings.backup ?? settings.dns.backup) && backupIdentity(cluster.auth.keys),
     vaultSetup: vault.setup,
     inferenceUrl: inference?.url,
     registryPassword: applications.registryPassword,
@@ -82,17 +72,6 @@ function createResources(features: Features): StackOutputs {
     // Each enabled feature can have a stack output, which is named like its section.
     ...services.features.outputs,
     custom: applications.custom,
-  });
-}
-
-/** It is no child of the cluster: a recreated cluster needs the same keys. */
-function createAuth(settings: Settings, secrets: Secrets): PersistentAuth {
-  return new PersistentAuth(`${settings.cluster.name}-auth`, {
-    talosVersion: generatorContract,
-    sealingCertificate: secrets.sealingCertificate,
-    sealingPrivateKey: secrets.sealingPrivateKey,
-    unsealKeyCount: settings.vault.unseal.keyNumber,
-    keyNumbers: settings.keyNumbers,
   });
 }
 

@@ -38,12 +38,8 @@ interface CommonNodeArgs {
   readonly firstApiServerAddress?: pulumi.Output<string>;
   /** Dependencies of the node's configuration, but not of its machine. */
   readonly configurationDependsOn?: readonly pulumi.Resource[];
-  /** @deprecated Use `configurationDependsOn`. */
-  readonly configureAfter?: readonly pulumi.Resource[];
   /** Dependencies of the node's machine. */
   readonly machineDependsOn?: readonly pulumi.Resource[];
-  /** @deprecated Use `machineDependsOn`. */
-  readonly machineAfter?: readonly pulumi.Resource[];
   /** Whether `hybrid upgrade` runs the program. Only then may the versions of a running node change. */
   readonly isUpgrade?: boolean;
   /** Set for the nodes of `hybrid:nodes`. The state records it, also if the update fails. */
@@ -70,30 +66,20 @@ interface HomeNodeArgs extends CommonNodeArgs {
 }
 
 /** An existing machine at home, which no vendor creates. */
-export interface OwnMachineArgs extends CommonNodeArgs {
+interface OwnMachineArgs extends CommonNodeArgs {
   readonly node: MachineNode;
   readonly site: "home";
   readonly machine?: undefined;
 }
 
-/** The complete arguments of a server or VM. HybridCluster computes them for each entry of `nodes`. */
-export type TalosNodeArgs = VpsNodeArgs | HomeNodeArgs;
-
-type NodeArgs = TalosNodeArgs | OwnMachineArgs;
+/** What the resources of a node are created from. Its cluster computes it. */
+export type NodeArgs = VpsNodeArgs | HomeNodeArgs | OwnMachineArgs;
 
 /** The arguments of a worker that your code adds to a HybridCluster. */
 export type WorkerArgs = Worker<NodeArgs>;
 
-/** The arguments, whose configurations can also be plain values or promises. */
-type WithConfigurationInput<Args> = Args extends unknown
-  ? Omit<Args, "machineConfiguration" | "clientConfiguration"> & {
-      readonly machineConfiguration: pulumi.Input<string>;
-      readonly clientConfiguration: pulumi.Input<talos.types.output.machine.ClientConfiguration>;
-    }
-  : never;
-
-/** One machine that boots Talos and joins the cluster. */
-export class TalosNode extends pulumi.ComponentResource {
+/** One machine that boots Talos and joins the cluster. HybridCluster creates one for each entry of `nodes`. */
+export class ClusterNode extends pulumi.ComponentResource {
   /** The name of the node in Talos and in Kubernetes. */
   public readonly hostname: string;
   public readonly site: Site;
@@ -106,18 +92,8 @@ export class TalosNode extends pulumi.ComponentResource {
   public readonly configuration: talos.machine.ConfigurationApply;
   readonly #documents: readonly string[];
 
-  /**
-   * @param name the name of the component and of its machine configuration
-   * @param inputs a cluster and a worker, or the complete arguments
-   */
-  public constructor(
-    name: string,
-    inputs: WithConfigurationInput<NodeArgs> | WorkerArgs,
-    options?: pulumi.ComponentResourceOptions,
-  ) {
-    // The hooks of a worker read its address when they run.
-    const args = completeArgs(inputs, () => this.address);
-    const opts = "cluster" in inputs ? workerOptions(inputs.cluster, options) : options;
+  /** @param name the name of the component and of its machine configuration */
+  public constructor(name: string, args: NodeArgs, opts?: pulumi.ComponentResourceOptions) {
     const { site, role, name: hostname } = args.node;
     super(resourceType.talosNode, name, { site, role, hostname }, guarded(opts));
 
@@ -145,25 +121,21 @@ export class TalosNode extends pulumi.ComponentResource {
   }
 }
 
-/** Checks a worker and takes its arguments from its cluster, or turns the given configurations into Outputs. */
-function completeArgs(
-  inputs: WithConfigurationInput<NodeArgs> | WorkerArgs,
-  address: () => pulumi.Output<string>,
-): NodeArgs {
-  if ("cluster" in inputs) return orRefuse(() => checkedWorkerArgs(inputs, address));
-  return {
-    ...inputs,
-    machineConfiguration: pulumi.secret(inputs.machineConfiguration),
-    clientConfiguration: pulumi.output(inputs.clientConfiguration),
-  };
+/** A worker that your code adds to a HybridCluster. */
+export class TalosNode extends ClusterNode {
+  /** @param name the name of the component and of its machine configuration */
+  public constructor(name: string, args: WorkerArgs, opts?: pulumi.ComponentResourceOptions) {
+    // The hooks of a worker read its address when they run.
+    const nodeArgs = orRefuse(() => checkedWorkerArgs(args, () => this.address));
+    super(name, nodeArgs, workerOptions(args.cluster, opts));
+  }
 }
 
 /** Creates the server or VM, which boots into maintenance mode. */
 function createMachine(args: NodeArgs, parent: pulumi.Resource): Machine {
-  // oxlint-disable-next-line typescript/no-deprecated
-  const { machineDependsOn = [], machineAfter = [], hooks } = args;
+  const { machineDependsOn = [], hooks } = args;
   const opts: MachineOptions = {
-    dependsOn: [...machineDependsOn, ...machineAfter],
+    dependsOn: [...machineDependsOn],
     ...(hooks && { hooks: hooks.machine }),
   };
   if (args.machine === undefined) return ownMachine(args.node, parent, opts);
@@ -182,8 +154,7 @@ function applyConfiguration(
   machine: Machine,
   parent: pulumi.Resource,
 ): talos.machine.ConfigurationApply {
-  // oxlint-disable-next-line typescript/no-deprecated
-  const { configurationDependsOn = [], configureAfter = [] } = args;
+  const { configurationDependsOn = [] } = args;
   return new talos.machine.ConfigurationApply(
     name,
     {
@@ -196,7 +167,7 @@ function applyConfiguration(
     },
     {
       parent,
-      dependsOn: [machine.resource, ...configurationDependsOn, ...configureAfter],
+      dependsOn: [machine.resource, ...configurationDependsOn],
       // A new machine starts in maintenance mode and needs its configuration, also at the old address.
       // The trigger covers machines that were lost outside Pulumi.
       replaceWith: [machine.resource],

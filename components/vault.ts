@@ -9,32 +9,23 @@ import { topologyOf } from "../config/model/nodes/topology";
 import type { Settings } from "../config/sections/settings";
 import type { PersistentAuth } from "./cluster/persistentAuth";
 import { installChart } from "./helm/charts";
-import { type Dependencies, dependenciesOf } from "./run/dependencies";
+import type { HybridCluster } from "./hybridCluster";
 import { reloaderValues } from "./secrets/chartValues";
 import { createCsi } from "./secrets/csi";
 import { createSealedSecrets } from "./secrets/sealedSecrets";
 import { createSecretStores } from "./secrets/stores";
-import { backupKeysOf, type InCluster, joinCluster, type WithInputs } from "./services/inCluster";
+import { backupKeysOf, type InCluster, joinCluster } from "./services/inCluster";
 import { externalVaultOf, serviceAccountPublicKey, setupScript } from "./vault/external";
 import { flavors } from "./vault/flavors";
 import { vaultNamespace } from "./vault/names";
 import { createServers } from "./vault/servers";
 import { snapshotSummary } from "./vault/snapshots";
 
-/** The complete arguments. With `{ cluster }`, they come from that cluster. */
-export interface VaultArgs extends Dependencies {
-  /** A validated stack file. */
-  readonly settings: Pick<Settings, "vault" | "nodes"> &
-    Partial<
-      Pick<Settings, "helmValues" | "cluster" | "certificates" | "gateway" | "apps" | "features">
-    >;
-  /** The keys that unseal Vault and that Sealed Secrets uses. The script for `vault.external` needs `machineSecrets`. */
-  readonly auth: Pick<PersistentAuth, "unsealKeys" | "sealingCertificate" | "sealingPrivateKey"> &
-    Partial<Pick<PersistentAuth, "machineSecrets">>;
-  /** Secrets that the configured seal, storage and OIDC login require. */
+interface VaultSecrets {
+  /** Those that the configured seal, storage and OIDC login require. */
   readonly secrets: Readonly<Partial<Record<VaultSecretKey, pulumi.Output<string>>>>;
-  /** Required if the stack file configures snapshots. */
-  readonly backupKeys?: Readonly<Record<BackupSecretKey, pulumi.Output<string>>> | undefined;
+  /** Set if snapshots are configured. */
+  readonly backupKeys: Readonly<Record<BackupSecretKey, pulumi.Output<string>>> | undefined;
 }
 
 /** Vault or OpenBao on the quorum nodes unless it is external, External Secrets, Sealed Secrets and Reloader. */
@@ -46,35 +37,19 @@ export class Vault extends pulumi.ComponentResource {
   /** With `vault.external`: the shell script that configures it. */
   public readonly setup: pulumi.Output<string> | undefined;
 
-  /**
-   * @param name the prefix of the names of its resources
-   * @param inputs a cluster, or the complete arguments
-   */
-  public constructor(
-    name: string,
-    inputs: WithInputs<VaultArgs> | InCluster,
-    options?: pulumi.ComponentResourceOptions,
-  ) {
-    const [args, opts] = joinCluster(
-      {
-        type: "Vault",
-        name,
-        expand: argsFromCluster,
-        section: ({ settings }) => ({ vault: settings.vault }),
-      },
-      inputs,
-      options,
-    );
-    const { settings, auth, secrets, backupKeys } = args;
+  /** @param name the prefix of the names of its resources */
+  public constructor(name: string, args: InCluster, options?: pulumi.ComponentResourceOptions) {
+    const component = { type: "Vault", name, read: secretsOf };
+    const { needs, dependsOn, opts } = joinCluster(component, args, options);
+    const { settings, auth } = args.cluster;
     const { unseal, csi } = settings.vault;
-    const dependsOn = dependenciesOf(args);
     const flavor = flavors[settings.vault.flavor];
     const external = externalVaultOf(settings);
     super(resourceType.vault, name, componentInputs(settings), opts);
 
     // Also with an external OpenBao: the namespace keeps the volumes of former servers.
     const namespace = createNamespace(name, settings, { parent: this, dependsOn: [...dependsOn] });
-    const serverArgs = { settings, auth, secrets, backupKeys, namespace, dependsOn };
+    const serverArgs = { settings, auth, ...needs, namespace, dependsOn };
     const initialization = external ? undefined : createServers(name, serverArgs, this);
 
     // The ways of a secret into a pod: External Secrets, and the CSI driver.
@@ -97,7 +72,7 @@ export class Vault extends pulumi.ComponentResource {
       dependsOn: [...dependsOn],
     });
 
-    this.setup = externalSetupScript(args);
+    this.setup = externalSetupScript(settings, auth);
     this.backups = external
       ? `left to the owner of ${external.url}`
       : snapshotSummary(settings.vault, topologyOf(settings).quorum.length);
@@ -105,20 +80,18 @@ export class Vault extends pulumi.ComponentResource {
   }
 }
 
-function argsFromCluster({ cluster }: InCluster): VaultArgs {
+function secretsOf(cluster: HybridCluster): VaultSecrets {
   const { settings, auth } = cluster;
   // Only Vault needs them, so the cluster has not asked.
   if (!auth.hasSealingKey) cluster.secrets(["sealingCertificate", "sealingPrivateKey"]);
   return {
-    settings,
-    auth,
     secrets: cluster.secrets(requiredSecrets(settings).vault),
     backupKeys: backupKeysOf(cluster, settings.vault.snapshots),
   };
 }
 
 /** The inputs that the state records, and that the policy pack reads. */
-function componentInputs(settings: VaultArgs["settings"]): pulumi.Inputs {
+function componentInputs(settings: Settings): pulumi.Inputs {
   const { flavor, storage, unseal, csi } = settings.vault;
   const external = externalVaultOf(settings);
   const servers = external
@@ -130,7 +103,7 @@ function componentInputs(settings: VaultArgs["settings"]): pulumi.Inputs {
 
 function createNamespace(
   name: string,
-  { vault }: VaultArgs["settings"],
+  { vault }: Settings,
   opts: pulumi.CustomResourceOptions,
 ): k8s.core.v1.Namespace {
   // The CSI driver mounts directories of its node.
@@ -143,9 +116,12 @@ function createNamespace(
 }
 
 /** The script has only the public key of the service accounts, so it is no secret. */
-function externalSetupScript({ settings, auth }: VaultArgs): pulumi.Output<string> | undefined {
+function externalSetupScript(
+  settings: Settings,
+  auth: PersistentAuth,
+): pulumi.Output<string> | undefined {
   const external = externalVaultOf(settings);
-  if (external === undefined || auth.machineSecrets === undefined) return undefined;
+  if (external === undefined) return undefined;
   const flavor = flavors[settings.vault.flavor];
   const script = auth.machineSecrets.apply(({ certs }) =>
     setupScript(external, flavor.name, serviceAccountPublicKey(certs.k8sServiceaccount.key)),

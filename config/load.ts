@@ -17,7 +17,6 @@ import { deployedVersions, withDeployedVersions } from "./deployed/state/version
 import { enabledFeatures, neededSecrets, unusedSecrets } from "./model/features/enabled";
 import type { Features } from "./model/features/feature";
 import { stackSchemaOf } from "./sections/stackSchema";
-import { unlistedDnsProvider } from "./model/features/unlisted";
 import { withFilesBeside } from "./file/filesBeside";
 import { secretFix } from "./problems/fix";
 import { messageOf } from "./base/messageOf";
@@ -202,7 +201,6 @@ function readConfig(
       .filter(({ key }) => !isSet(key))
       .map(missingSecret),
     ...(settings === undefined ? [] : unusedSecrets(enabled, isSet)),
-    ...(features === undefined && valid.dns?.provider !== undefined ? [unlistedDnsProvider] : []),
     ...dnsTokenProblems(valid, config.get("dnsToken")),
     ...appKeys.filter((key) => !appsConfig.get(key)?.trim()).map(missingAppSecret),
   ];

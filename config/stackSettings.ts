@@ -88,6 +88,3 @@ export const loadSettings = (root: string, stack: string, features?: Features): 
     undefined,
     { goesOn: true },
   );
-
-/** @deprecated Use `loadSettings`. */
-export const settingsOf = loadSettings;

@@ -5,7 +5,6 @@ import { completionCommand } from "../commands/completion/definition";
 import { credentialsCommand } from "../commands/credentials/definition";
 import { destroyCommand } from "../commands/destroy/definition";
 import { doctorCommand } from "../commands/doctor/definition";
-import { featureCommand } from "../commands/feature/definition";
 import { featureCommands } from "../commands/feature/shortNames";
 import { importCommand } from "../commands/import/definition";
 import { initCommand } from "../commands/init/definition";
@@ -60,7 +59,6 @@ export const commands: readonly (Command | GroupDefinition)[] = [
   sheetCommand,
   ...appCommands,
   ...featureCommands,
-  featureCommand,
   toolsCommand,
   completionCommand,
 ];

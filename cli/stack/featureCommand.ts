@@ -9,7 +9,7 @@ export type FeatureInvocation<Own = unknown, Values = object> = Invocation<Value
 };
 
 /** @throws Error if the feature is off */
-export function sectionOf(
+function sectionOf(
   { settings, stack }: Pick<Invocation, "settings" | "stack">,
   key: string,
 ): unknown {

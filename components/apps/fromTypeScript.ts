@@ -103,10 +103,6 @@ export function declareInCode(written: WrittenApp, settings: ClusterSettings): A
   return resolved;
 }
 
-/** As `declareInCode`, only the entry. */
-export const declareApp = (written: WrittenApp, settings: ClusterSettings): AppSettings =>
-  declareInCode(written, settings).entry;
-
 /** For a program that does not call `guardApps`. */
 export async function warnWithoutGuard(name: string, settings: ClusterSettings): Promise<void> {
   const { accepted, resolved } = await allDeclared(settings);

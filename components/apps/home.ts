@@ -35,6 +35,6 @@ export function homePartOf(app: App, settings: ClusterSettings): Pick<App, "home
   if (declarationsOf(settings).homeResolver !== undefined) return { home: own };
   throw new pulumi.RunError(
     "hybrid:apps: 'access: home' needs the home proxy, which your index.ts does not create. " +
-      "Fix: call homeAccess(`${cluster.name}-home`, settings, appOptions) of api.ts before the first application",
+      'Fix: call homeAccess of "hybrid" before the first application (docs/pulumi/components.md#applications)',
   );
 }

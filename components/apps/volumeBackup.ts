@@ -10,7 +10,7 @@ import type { BucketSettings } from "../../config/sections/bucket";
 import { withoutEmptyValues } from "../../config/base/kubernetes/emptyValues";
 import type { App } from "../../config/model/apps/apps";
 import { clientPolicy, clientVariables } from "../backup/client";
-import { backupLabel, clientSecret } from "../backup/names";
+import { backupLabel } from "../backup/names";
 import { snapshotJob } from "../uploads/snapshotJob";
 import { unprivileged } from "../workloads/unprivileged";
 import { affinityOf, chosenNodes } from "./nodes";
@@ -23,12 +23,6 @@ import { volumeName } from "../../config/model/apps/names";
 
 type PodSpec = k8s.types.input.core.v1.PodSpec;
 type CronJobSpec = k8s.types.input.batch.v1.CronJobSpec;
-
-export {
-  backupLabel,
-  /** @deprecated Use `clientSecret`. */
-  clientSecret as backupSecret,
-};
 
 /** Paths of the volumes that have a backup. */
 export const backedUpPaths = ({ volumes, skipBackup = [] }: App): readonly string[] =>
@@ -126,10 +120,3 @@ export function restoreJob(app: App, settings: BucketSettings): CronJobSpec {
   );
   return { ...job, suspend: true };
 }
-
-/** Lets the pods of a backup connect to the backup server, whatever the application itself may connect to. */
-export const backupPolicy = (
-  _bucket?: unknown,
-  _routes?: unknown,
-  { site }: Partial<Pick<App, "site" | "vpn" | "home">> = {},
-) => clientPolicy(site);

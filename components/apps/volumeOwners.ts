@@ -56,7 +56,6 @@ function parentSteps(app: App): Container[] {
  */
 export function ownerSteps(app: App): Container[] {
   if (app.user !== 0) return app.createsMountParents ? parentSteps(app) : [];
-  if (app.setsOwners) return [];
   const claims = Object.keys(app.volumes).map(volumeName);
   const mounts = helpersOf(app)
     .flatMap(({ user = 0, ...container }) =>

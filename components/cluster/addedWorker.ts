@@ -20,6 +20,7 @@ import { schemaProblems } from "../../config/checks/input/schemaProblems";
 import { lateValues, throwProblems, type WrittenNode } from "../../config/settingsInCode";
 import { deployedResources } from "../../config/base/pulumi/stackState";
 import type { JsonObject } from "../../config/base/json";
+import { requireArguments } from "../run/arguments";
 import { claimNames } from "./defaults";
 
 /** A worker that is not in the settings of its cluster. */
@@ -49,9 +50,11 @@ function ofEntry(problems: readonly Problem[], index: number): readonly Problem[
 
 /** Checks a worker as an entry of `nodes`, and against the state. @returns the arguments of its TalosNode */
 export function checkedWorkerArgs<Args>(
-  { cluster, node: written }: Worker<Args>,
+  args: Worker<Args>,
   address: () => pulumi.Output<string>,
 ): Args {
+  requireArguments("TalosNode", args, ["cluster", "node"]);
+  const { cluster, node: written } = args;
   const { settings } = cluster;
   const node = parseWorker(written, settings);
   claimNames("node", [node.name]);

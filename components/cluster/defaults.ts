@@ -37,43 +37,39 @@ import { annotateObjects } from "../kubernetes/transformations";
 import { PersistentAuth } from "./persistentAuth";
 import { withHelmValues } from "../helm/charts";
 import { providerAt } from "../machines/vendorProviders";
+import { rejectOtherArguments, requireArguments } from "../run/arguments";
 
-type Key = SecretKey | BackupSecretKey | VaultSecretKey;
+type Key = SecretKey | BackupSecretKey | VaultSecretKey | "dnsToken";
 
 /** By their keys in a stack file. One that is absent comes from `hybrid:<key>` of the stack's configuration. */
 export type ClusterSecrets = Readonly<Partial<Record<Key, pulumi.Input<string> | undefined>>>;
 
-/** The complete arguments. The constructor takes `HybridClusterInputs`, which has defaults. */
-export interface HybridClusterArgs {
-  /** A validated stack file. */
-  readonly settings: Settings;
+/** The arguments of HybridCluster. */
+export interface HybridClusterInputs {
+  /** As in a stack file, or the result of `loadConfig()`. They are plain values, and no Outputs. */
+  readonly settings: ClusterSettings | Settings;
+  readonly secrets?: ClusterSecrets | undefined;
   /** Default: a `PersistentAuth` named `<name>-auth` beside the cluster. */
-  readonly auth: Pick<PersistentAuth, "machineSecrets" | "clientConfiguration">;
-  /** Token of the Hetzner project in which the CSI driver creates volumes. Required with a VPS. */
-  readonly hcloudCsiToken?: pulumi.Output<string> | undefined;
+  readonly auth?: PersistentAuth | undefined;
   /** Directory of the chart with the CRDs of the Gateway API. Default: that of `hybrid tools`. */
-  readonly gatewayApiChart: string;
+  readonly gatewayApiChart?: string | undefined;
   /**
-   * Whether to create the shared Gateway; default: true. False if the program creates it later, after
+   * Whether to create the shared Gateway; default: true. False if the program calls `sharedGateway` later, after
    * the DNS that its certificates need.
    */
-  readonly hasGateway?: boolean;
-  /** Time of the deployment; default: the current time. */
-  readonly now?: Date;
+  readonly hasGateway?: boolean | undefined;
   /** Allows new versions on running nodes, except for the parts that it holds back. `hybrid upgrade` sets it. */
   readonly upgrade?: HeldVersions | undefined;
 }
 
-/** `HybridClusterArgs` with defaults. */
-export interface HybridClusterInputs extends Partial<
-  Omit<HybridClusterArgs, "settings" | "hcloudCsiToken">
-> {
-  /** As in a stack file, or the result of `loadConfig()`. They are plain values, and no Outputs. */
-  readonly settings: ClusterSettings | Settings;
-  readonly secrets?: ClusterSecrets | undefined;
-  /** In place of that in `secrets`. */
-  readonly hcloudCsiToken?: pulumi.Input<string> | undefined;
-}
+const argumentNames: readonly (keyof HybridClusterInputs)[] = [
+  "settings",
+  "secrets",
+  "auth",
+  "gatewayApiChart",
+  "hasGateway",
+  "upgrade",
+];
 
 function secretIfSet(given: ClusterSecrets, key: Key): pulumi.Output<string> | undefined {
   const value = given[key];
@@ -146,7 +142,9 @@ const componentsBySection = [
 async function warnOfUnreadSections(written: object, settings: Settings): Promise<void> {
   // The wait lets the program create its other components.
   const created = new Set(guardedComponents(await Promise.resolve(settings)));
-  if (declarationsOf(settings).namespaces.size > 0) created.add("App");
+  const { namespaces, accepted } = declarationsOf(settings);
+  // A program that calls `guardApps` serves these sections also without an application.
+  if (namespaces.size > 0 || accepted !== undefined) created.add("App");
   for (const [section, component] of componentsBySection) {
     const isWritten = valueAtPath(written, parsePath(section)) !== undefined;
     if (!isWritten || created.has(component)) continue;
@@ -159,13 +157,12 @@ async function warnOfUnreadSections(written: object, settings: Settings): Promis
 /** The options of a component that stands beside a cluster, or is one. */
 export function componentOptions(
   opts: pulumi.ComponentResourceOptions | undefined,
-  helmValues?: Settings["helmValues"],
+  helmValues: Settings["helmValues"],
 ): pulumi.ComponentResourceOptions {
   const transformations: pulumi.ResourceTransformation[] = [];
   // An owner's component in an inline program is older than the transformations of the stack.
   if (opts?.parent) transformations.push(annotateObjects);
-  if (helmValues) transformations.push(withHelmValues(helmValues));
-  if (transformations.length === 0) return guarded(opts);
+  transformations.push(withHelmValues(helmValues));
   return guarded(pulumi.mergeOptions({ transformations }, opts));
 }
 
@@ -209,10 +206,6 @@ function createDefaultAuth(
   );
 }
 
-/** Whether the arguments are those of a program of an earlier release, which can use Pulumi's default providers. */
-const isOfEarlierRelease = ({ settings, auth, secrets }: HybridClusterInputs): boolean =>
-  isValidated(settings) && auth !== undefined && secrets === undefined;
-
 /** The SDK's types omit this method of a provider. */
 interface Packaged {
   readonly getPackage: () => string;
@@ -246,16 +239,13 @@ function withProviders(
 
 /** The tokens for the providers that the cluster creates, and for the CSI driver of Hetzner. */
 function requiredTokens(
-  { secrets = {}, hcloudCsiToken }: HybridClusterInputs,
+  secrets: ClusterSecrets,
   settings: Settings,
   withoutProvider: readonly Vendor[],
 ) {
   const keys: (Vendor["key"] | "hcloudCsiToken")[] = withoutProvider.map(({ key }) => key);
   if (hasSite(settings, "vps")) keys.push("hcloudCsiToken");
-  return secretsFrom(
-    { ...secrets, hcloudCsiToken: hcloudCsiToken ?? secrets.hcloudCsiToken },
-    keys,
-  );
+  return secretsFrom(secrets, keys);
 }
 
 function warnOfArguments(
@@ -268,14 +258,20 @@ function warnOfArguments(
   const written = isInCode
     ? inputs.settings
     : { ...settings, vault: undefined, appBackups: undefined };
-  if (!isOfEarlierRelease(inputs)) void warnOfUnreadSections(written, settings);
+  void warnOfUnreadSections(written, settings);
   if (isInCode && upgrade !== undefined) {
     void warn("upgrade: is set, so workers change all at once. Fix: remove it after the upgrade");
   }
 }
 
-interface Completed {
-  readonly args: HybridClusterArgs;
+/** What a cluster is created from: its arguments with their defaults. */
+export interface CompletedCluster {
+  readonly settings: Settings;
+  readonly auth: PersistentAuth;
+  /** Token of the Hetzner project in which the CSI driver creates volumes. Set with a VPS. */
+  readonly hcloudCsiToken: pulumi.Output<string> | undefined;
+  readonly gatewayApiChart: string;
+  readonly upgrade: HeldVersions | undefined;
   readonly opts: pulumi.ComponentResourceOptions;
 }
 
@@ -284,17 +280,19 @@ export function completeCluster(
   name: string,
   inputs: HybridClusterInputs,
   opts: pulumi.ComponentResourceOptions = {},
-): Completed {
+): CompletedCluster {
   // The checks, before any resource exists.
+  requireArguments("HybridCluster", inputs, ["settings"]);
+  rejectOtherArguments("HybridCluster", inputs, argumentNames);
+  const { secrets = {} } = inputs;
   const settings = validatedSettings(inputs.settings);
-  const isEarlier = isOfEarlierRelease(inputs);
   const nodeNames = settings.nodes.map((node) => node.name);
-  const withoutProvider = isEarlier ? [] : vendorsWithoutProvider(settings, opts);
+  const withoutProvider = vendorsWithoutProvider(settings, opts);
   const providerNames = withoutProvider.map(({ vendor }) => vendor);
   claimNames("cluster", [settings.cluster.name]);
   claimNames("node", nodeNames);
   claimNames("provider", providerNames);
-  const tokens = requiredTokens(inputs, settings, withoutProvider);
+  const tokens = requiredTokens(secrets, settings, withoutProvider);
   const chart = inputs.gatewayApiChart ?? defaultChart();
   const upgrade = inputs.upgrade ?? parseHeldVersions(process.env[upgradeVariable]);
 
@@ -305,12 +303,14 @@ export function completeCluster(
 
   // The resources beside the cluster.
   const providers = withoutProvider.map(({ site }) => providerAt(site, settings, tokens));
-  const auth = inputs.auth ?? createDefaultAuth(name, settings, inputs.secrets ?? {}, opts);
+  const auth = inputs.auth ?? createDefaultAuth(name, settings, secrets, opts);
 
-  const { hcloudCsiToken } = tokens;
-  const helmValues = isEarlier ? undefined : settings.helmValues;
   return {
-    args: { ...inputs, settings, auth, hcloudCsiToken, gatewayApiChart: chart, upgrade },
-    opts: componentOptions(withProviders(opts, providers), helmValues),
+    settings,
+    auth,
+    hcloudCsiToken: tokens.hcloudCsiToken,
+    gatewayApiChart: chart,
+    upgrade,
+    opts: componentOptions(withProviders(opts, providers), settings.helmValues),
   };
 }

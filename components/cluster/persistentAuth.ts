@@ -5,7 +5,6 @@ import { deployedResources } from "../../config/base/pulumi/stackState";
 import { markOf } from "../../config/deployed/state/clusterAge";
 import type { KeyNumbers } from "../../config/sections/keyNumbers";
 import { guarded } from "../../config/problems/refusal";
-import { linkToSeed } from "../backup/key";
 import { programCredentials } from "../certificates/credentials";
 import type { DatabaseAccount, DnsCredentials } from "../dns/credentials";
 import { DerivedKeys } from "../keys/derivedKeys";
@@ -42,7 +41,7 @@ export class PersistentAuth extends pulumi.ComponentResource implements DnsCrede
   /** False in a cluster that was given none. */
   public readonly hasSealingKey: boolean;
   /** Unseal keys of Vault: 32 random bytes each, in base64. The last one is current. */
-  public readonly unsealKeys: readonly pulumi.Output<string>[];
+  public readonly unsealKeys: readonly [pulumi.Output<string>, ...pulumi.Output<string>[]];
   public readonly databasePasswords: Readonly<Record<DatabaseAccount, pulumi.Output<string>>>;
   /** Decrypts the backups of volumes that 0.2.0 and 0.3.0 wrote. */
   public readonly appBackupPassword: pulumi.Output<string>;
@@ -98,7 +97,10 @@ export class PersistentAuth extends pulumi.ComponentResource implements DnsCrede
     this.sealingCertificate = pulumi.secret(sealingCertificate);
     this.sealingPrivateKey = pulumi.secret(sealingPrivateKey);
     this.hasSealingKey = sealingCertificate !== "" && sealingPrivateKey !== "";
-    this.unsealKeys = Array.from({ length: unsealKeyCount }, (_, index) => unsealKey(index));
+    this.unsealKeys = [
+      unsealKey(0),
+      ...Array.from({ length: unsealKeyCount - 1 }, (_, index) => unsealKey(index + 1)),
+    ];
     this.databasePasswords = {
       root: password("database-root"),
       "pdns-writer": password("database-pdns-writer"),
@@ -109,7 +111,6 @@ export class PersistentAuth extends pulumi.ComponentResource implements DnsCrede
     const seed = new random.RandomBytes(`${name}-seed`, { length: 32 }, persistent);
     this.seed = pulumi.secret(seed.base64);
     this.keys = new DerivedKeys(this.seed, args.keyNumbers);
-    linkToSeed(this.appBackupPassword, this.keys);
     provideLastingSecrets(name, this.keys, this);
     this.registerOutputs({ beganAfter });
   }

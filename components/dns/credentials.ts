@@ -9,6 +9,6 @@ export type DatabaseAccount = (typeof databaseAccounts)[number];
 export interface DnsCredentials {
   readonly databasePasswords: Readonly<Record<DatabaseAccount, pulumi.Output<string>>>;
   readonly dnsApiKey: pulumi.Output<string>;
-  /** Without them, backups are not encrypted. */
-  readonly keys?: DerivedKeys;
+  /** One of them encrypts the backups. */
+  readonly keys: DerivedKeys;
 }

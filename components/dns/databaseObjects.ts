@@ -104,42 +104,6 @@ export const backupSecret = {
   secretKey: "secret-access-key",
 } as const;
 
-type BackupSettings = NonNullable<Settings["dns"]["backup"]>;
-
-/** Unencrypted backups of one Galera node, for a program whose credentials have no derived keys. */
-export function physicalBackup(settings: BackupSettings): DatabaseObject {
-  const { bucket, endpoint, region, prefix, cron, retentionDays } = settings;
-  const { host } = new URL(endpoint);
-  return {
-    kind: "PhysicalBackup",
-    name: galeraName,
-    spec: {
-      mariaDbRef,
-      // Use the primary only if no other Galera node is ready.
-      target: "PreferReplica",
-      schedule: { cron, suspend: false, immediate: true },
-      compression: "gzip",
-      maxRetention: `${String(retentionDays * 24)}h`,
-      timeout: "1h",
-      // The job reads the data directory, so it must run on the same node as the database pod.
-      podAffinity: true,
-      podMetadata: { labels: databaseClientLabel },
-      storage: {
-        s3: {
-          bucket,
-          prefix,
-          region,
-          endpoint: host,
-          accessKeyIdSecretKeyRef: { name: backupSecret.name, key: backupSecret.accessKeyId },
-          secretAccessKeySecretKeyRef: { name: backupSecret.name, key: backupSecret.secretKey },
-          tls: { enabled: true },
-        },
-      },
-      resources: resourcesOf(jobs.databaseBackup),
-    },
-  };
-}
-
 /** Text of the stack output `backups.dns`: the backup target, or what is lost without backups. */
 export function backupSummary({ backup, zones }: Settings["dns"]): string {
   if (backup !== undefined) {

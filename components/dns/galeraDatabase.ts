@@ -14,7 +14,6 @@ import {
   database,
   type DatabaseObject,
   grants,
-  physicalBackup,
   schemaJob,
   users,
 } from "./databaseObjects";
@@ -193,27 +192,23 @@ export function createGaleraDatabase(
       },
       { ...child, dependsOn: [namespace] },
     );
-    if (credentials.keys === undefined) {
-      createObject(physicalBackup(backup), [keys], replaceOnChange);
-    } else {
-      const recipient = createRecipient(`${name}-backup`, dnsNamespace, credentials.keys, {
-        ...child,
-        dependsOn: [namespace],
-      });
-      new k8s.batch.v1.CronJob(
-        `${name}-backup-job`,
-        {
-          metadata: { name: dnsBackupJob, namespace: dnsNamespace },
-          spec: dnsBackupSpec({
-            bucket: backup,
-            recipients: settings.backup?.recipients,
-            image: spec.image,
-            site: placementOf(settings).core,
-          }),
-        },
-        { ...child, dependsOn: [keys, recipient, tables, ...privileges] },
-      );
-    }
+    const recipient = createRecipient(`${name}-backup`, dnsNamespace, credentials.keys, {
+      ...child,
+      dependsOn: [namespace],
+    });
+    new k8s.batch.v1.CronJob(
+      `${name}-backup-job`,
+      {
+        metadata: { name: dnsBackupJob, namespace: dnsNamespace },
+        spec: dnsBackupSpec({
+          bucket: backup,
+          recipients: settings.backup?.recipients,
+          image: spec.image,
+          site: placementOf(settings).core,
+        }),
+      },
+      { ...child, dependsOn: [keys, recipient, tables, ...privileges] },
+    );
   }
   const localService = new k8s.core.v1.Service(
     `${name}-galera-local`,

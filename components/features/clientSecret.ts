@@ -11,7 +11,5 @@ export function clientSecretIn(
   const found = shared.find((secret) => secret.namespace === namespace && secret.name === name);
   const value = found?.stringData[key];
   if (value !== undefined) return pulumi.secret(value);
-  throw new pulumi.RunError(
-    `hybrid:login: the program passes no client secret to ${namespace}. Fix: call hybridStack() in index.ts`,
-  );
+  throw new Error(`hybrid:login has generated no client secret for ${namespace}`);
 }

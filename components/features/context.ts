@@ -15,9 +15,9 @@ export interface FeatureContext<Own = unknown, Request = unknown> {
   /** The secrets that enabled features declare, by key. */
   readonly secrets: Readonly<Record<string, pulumi.Output<string>>>;
   /** Harbor derives its keys from it. Its own source is in the cluster, so new keys come from `keys`. */
-  readonly seed?: pulumi.Output<string> | undefined;
+  readonly seed: pulumi.Output<string>;
   /** They stay the same when the feature is switched off and on again. Its key is their purpose. */
-  readonly keys?: DerivedKeys | undefined;
+  readonly keys: DerivedKeys;
   /** Options of a resource of the feature: it is created after the namespaces of the plan. */
   readonly opts: { readonly parent: pulumi.Resource; readonly dependsOn: pulumi.Resource[] };
 }

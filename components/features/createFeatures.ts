@@ -13,10 +13,10 @@ import { FeatureResources } from "./featureResources";
 
 export interface FeaturesArgs {
   readonly settings: Settings;
-  readonly secrets: { readonly features?: FeatureContext["secrets"] };
+  readonly secrets: { readonly features: FeatureContext["secrets"] };
   /** A secret that outlives every feature. Each gets another one that is derived from it. */
-  readonly seed?: pulumi.Output<string> | undefined;
-  readonly keys?: FeatureContext["keys"];
+  readonly seed: pulumi.Output<string>;
+  readonly keys: FeatureContext["keys"];
   /** The folder that contains `features`. If it has none, as in a project that installs the package, hybrid's own. */
   readonly directory?: string;
   /** Components by their namespace. A feature with objects there is created after them. */
@@ -56,14 +56,14 @@ function createFeature(
   const { key, plan } = feature;
   const sources = directory && existsSync(path.join(directory, "features")) ? directory : undefined;
   const component = featureFile(key, "component", sources) as FeatureComponent | undefined;
-  const seed = root?.apply((text) => createHmac("sha256", text).update(key).digest("hex"));
+  const seed = root.apply((text) => createHmac("sha256", text).update(key).digest("hex"));
   const offered = needed.flatMap(({ sharedSecrets }) => sharedSecrets);
   const owners = new Set(
     plan.objects?.flatMap(({ metadata }) => namespaceOwners[metadata.namespace ?? ""] ?? []),
   );
   return new FeatureResources(
     `${settings.cluster.name}-${key}`,
-    { feature, component, settings, secrets: secrets.features ?? {}, seed, keys, offered },
+    { feature, component, settings, secrets: secrets.features, seed, keys, offered },
     {
       ...opts,
       dependsOn: [
@@ -89,7 +89,7 @@ export const prerequisitesOf = (features: Created): readonly pulumi.Resource[] =
 /**
  * Creates the component of each enabled feature, after those of the features that it needs.
  *
- * @param first the result of `createFirstFeatures`, for a program whose own components wait for them too
+ * @param first the result of `createFirstFeatures`, if other components wait for them too
  */
 export function createFeatures(
   args: FeaturesArgs,

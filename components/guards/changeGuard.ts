@@ -55,8 +55,6 @@ export function pendingUpgrade(
 /** What the components of one cluster have told its guard. */
 interface Guard {
   cluster?: { readonly settings: Settings; readonly upgrade: HeldVersions | undefined };
-  /** The sections as the components have got them, which can differ from those of the cluster. */
-  readonly sections: Partial<Settings>;
   /** The program has called `guardChanges`. */
   hasAllSections?: true;
   /** The class of each component, by its name. */
@@ -65,14 +63,23 @@ interface Guard {
   next?: Promise<FixedSettings> | undefined;
 }
 
-const guardOf = ofCluster((): Guard => ({ sections: {}, components: new Map() }));
+const guardOf = ofCluster((): Guard => ({ components: new Map() }));
+
+/** The class of the component that deploys a section. */
+const componentsBySection: Readonly<Record<string, string>> = {
+  vault: "Vault",
+  dns: "GaleraDns",
+  inference: "GpuInference",
+};
 
 async function checkChanges(
-  given: Settings,
-  { cluster, components, sections, hasAllSections }: Guard,
+  settings: Settings,
+  { cluster, components, hasAllSections }: Guard,
 ): Promise<FixedSettings> {
   const [stack, all] = [pulumi.getStack(), await deployedResources()];
-  const settings = { ...given, ...sections };
+  const isJudged = (section: string): boolean =>
+    hasAllSections === true ||
+    [...components.values()].includes(componentsBySection[section] ?? "");
   const resources = clusterResources(
     all,
     settings.cluster.name,
@@ -81,10 +88,10 @@ async function checkChanges(
   );
   await rejectDuringRestore(resources, stack);
   const read = deployedStackOf(resources, settings.helmValues);
-  // A component that the program creates later can bring its own section, and starts another check.
+  // A component that the program creates later starts another check, which judges its section.
   const known = Object.entries(read.fixedSettings).filter(([key]) => {
     const section = /^(vault(?=\.(flavor|storage))|dns|inference)/.exec(key)?.[0];
-    return section === undefined || hasAllSections === true || section in sections;
+    return section === undefined || isJudged(section);
   });
   const deployed = { ...read, fixedSettings: Object.fromEntries(known) };
   const fixedSettings = await checkedFixedSettings(settings, { resources, stack: deployed });
@@ -101,7 +108,7 @@ async function checkChanges(
     await warn(formatProblem(problem, stack));
   }
   await rejectLeavingMembers(settings, listedDeployedNodes(deployed), resources, stack);
-  if (hasAllSections === true || "vault" in sections) await rejectDriverChange(settings, resources);
+  if (isJudged("vault")) await rejectDriverChange(settings, resources);
   const isUpgrade = cluster?.upgrade !== undefined;
   // `hybrid upgrade` has checked the versions that the nodes report.
   if (isUpgrade && !isInCode()) return fixedSettings;
@@ -137,14 +144,12 @@ export function guardCluster(
   return startCheck(guard, settings);
 }
 
-/** Lets the guard of a cluster judge the section that one of its components has got. */
-export function guardSection(
+/** Lets the guard of a cluster judge the section of one of its components. */
+export function guardComponent(
   { type, name }: Readonly<Record<"type" | "name", string>>,
-  settings: object,
-  section: Partial<Settings>,
+  settings: Settings,
 ): void {
   const guard = guardOf(settings);
-  Object.assign(guard.sections, section);
   guard.components.set(name, type);
   if (guard.cluster !== undefined) void startCheck(guard, guard.cluster.settings);
 }

@@ -28,12 +28,6 @@ export interface BootImages {
   readonly hetzner: Pick<HetznerMachineArgs, "image" | "iso" | "creationError">;
   /** Returns the Proxmox volume id of a node's disk image. */
   readonly home: (node: HomeNodeSettings) => pulumi.Input<string>;
-  /** As in `AllBootImages`. Programs of 0.4.0 omit this member, and those of 0.5.0 call it. Only `any` allows both. */
-  // oxlint-disable-next-line typescript/no-explicit-any
-  readonly installer?: any;
-}
-
-interface AllBootImages extends BootImages {
   /** Registers the schematic of an existing machine. Its installer exists only afterwards. */
   readonly installer: (node: HomeNodeSettings) => pulumi.Resource;
 }
@@ -94,7 +88,7 @@ export function bootImages(
   name: string,
   settings: Settings,
   opts: { readonly parent: pulumi.Resource },
-): AllBootImages {
+): BootImages {
   const { talosVersion } = settings.cluster;
   const downloads = new Map<string, proxmox.download.File>();
   const schematics = new Map<string, talos.imagefactory.Schematic>();

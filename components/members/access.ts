@@ -6,7 +6,7 @@ import { administratorFiles, apiEndpointNodes } from "../certificates/administra
 import type { ClusterMembers } from "./members";
 import { apiUrl, kubeconfig } from "../certificates/kubeconfig";
 import type { PersistentAuth } from "../cluster/persistentAuth";
-import type { TalosNode } from "../talosNode";
+import type { ClusterNode } from "../talosNode";
 
 export interface ClusterAccessArgs {
   readonly settings: Settings;
@@ -27,7 +27,7 @@ export interface ClusterAccess {
   readonly providerKubeconfig: pulumi.Output<string>;
 }
 
-const nodeAddresses = (nodes: readonly TalosNode[]) =>
+const nodeAddresses = (nodes: readonly ClusterNode[]) =>
   pulumi.all(
     nodes.map(({ hostname, site, role, address }) =>
       pulumi.output({ name: hostname, site, role, address }),

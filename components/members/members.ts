@@ -28,7 +28,7 @@ import { addressDocument, nodeDocuments } from "../talos/machineDocuments";
 import { withDeployedTimeSource } from "../talos/time";
 import { heldVersionPatches } from "../talos/versions";
 import { VxlanPeers } from "../talos/vxlanPeers";
-import { type OwnMachineArgs, TalosNode, type TalosNodeArgs } from "../talosNode";
+import { ClusterNode, type NodeArgs } from "../talosNode";
 
 export interface ClusterMembersArgs {
   readonly settings: Settings;
@@ -40,9 +40,9 @@ export interface ClusterMembersArgs {
 
 export interface ClusterMembers {
   /** All nodes in the order of the stack file. */
-  readonly nodes: readonly TalosNode[];
+  readonly nodes: readonly ClusterNode[];
   /** In the order in which they join; the first one is bootstrapped. */
-  readonly controlPlanes: readonly [TalosNode, ...TalosNode[]];
+  readonly controlPlanes: readonly [ClusterNode, ...ClusterNode[]];
   readonly bootstrap: talos.machine.Bootstrap;
 }
 
@@ -51,14 +51,12 @@ export interface MembersWithWorkers extends ClusterMembers {
   readonly workerArgs: (node: NodeSettings, address: () => pulumi.Output<string>) => NodeArgs;
 }
 
-type NodeArgs = TalosNodeArgs | OwnMachineArgs;
-
 type Order = Pick<
-  TalosNodeArgs,
+  NodeArgs,
   "machineDependsOn" | "configurationDependsOn" | "firstApiServerAddress"
 >;
 
-type NodeHooks = NonNullable<TalosNodeArgs["hooks"]>;
+type NodeHooks = NonNullable<NodeArgs["hooks"]>;
 
 /** The patches of a node's machine config in the state; none for a new node. */
 function deployedPatches({ name }: NodeSettings): readonly Json[] {
@@ -108,7 +106,7 @@ function generateConfiguration(
 
 interface BootstrapArgs {
   /** The first control plane, and its settings. */
-  readonly first: TalosNode;
+  readonly first: ClusterNode;
   readonly node: NodeSettings;
   readonly clientConfiguration: PersistentAuth["clientConfiguration"];
   /** Those of the gate. */
@@ -211,9 +209,9 @@ export function clusterMembers(
     return { ...common, site: node.site, node, machine };
   };
 
-  const create = (args: NodeArgs): TalosNode =>
-    new TalosNode(args.node.name, { ...args, isInStackFile: true }, child);
-  const createControlPlane = (node: NodeSettings, order: Order): TalosNode =>
+  const create = (args: NodeArgs): ClusterNode =>
+    new ClusterNode(args.node.name, { ...args, isInStackFile: true }, child);
+  const createControlPlane = (node: NodeSettings, order: Order): ClusterNode =>
     create(
       argsOf(node, order, {
         machine: gate.machine(node.name),
@@ -235,7 +233,7 @@ export function clusterMembers(
     parent,
   );
 
-  const controlPlanes: [TalosNode, ...TalosNode[]] = [first];
+  const controlPlanes: [ClusterNode, ...ClusterNode[]] = [first];
   for (const node of laterNodes) {
     const configured = controlPlanes.map(({ configuration }) => configuration);
     controlPlanes.push(
@@ -268,7 +266,7 @@ export function clusterMembers(
   const workers = settings.nodes
     .filter(({ role }) => role === "worker")
     .map((node) => {
-      const worker: TalosNode = create(workerArgs(node, () => worker.address));
+      const worker: ClusterNode = create(workerArgs(node, () => worker.address));
       return worker;
     });
 

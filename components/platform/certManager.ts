@@ -2,7 +2,7 @@ import { charts } from "../../catalog";
 import { type ClusterPlacement, hybridPlacement } from "../../config/model/nodes/placement";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type Dependencies, dependenciesOf } from "../run/dependencies";
+import type { Dependencies } from "../run/dependencies";
 import { certManagerValues } from "./certManagerValues";
 import { installChart } from "../helm/charts";
 import { type ClusterIssuerArgs, clusterIssuerSpec } from "./clusterIssuer";
@@ -26,7 +26,7 @@ export interface CertManagerArgs extends Dependencies {
 export class CertManager extends pulumi.ComponentResource {
   public constructor(name: string, args: CertManagerArgs, opts?: pulumi.ComponentResourceOptions) {
     const { email, acme, dnsZones, dnsProvider, placement = hybridPlacement } = args;
-    const dependsOn = dependenciesOf(args);
+    const { dependsOn = [] } = args;
     super("hybrid:cluster:CertManager", name, { email, dnsZones }, opts);
 
     const namespace = new k8s.core.v1.Namespace(

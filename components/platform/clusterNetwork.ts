@@ -5,7 +5,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { fieldManagerKey } from "../kubernetes/objectAnnotations";
 import { clusterwidePolicy } from "../../config/base/kubernetes/ciliumPolicy";
-import { type Dependencies, dependenciesOf } from "../run/dependencies";
+import type { Dependencies } from "../run/dependencies";
 import type { MtuChain } from "../../config/model/network/mtuChain";
 import type { ClusterPlacement } from "../../config/model/nodes/placement";
 import type { Settings } from "../../config/sections/settings";
@@ -13,9 +13,7 @@ import { valueAt } from "../../config/base/values";
 import { awaitRollouts } from "../helm/chartRollout";
 import { installChart } from "../helm/charts";
 import { ciliumValues } from "./ciliumValues";
-import type { Environment } from "../gateway/gateway";
 import { gatewayAddressObjects } from "./gatewayAddress";
-import { createGatewayObjects } from "./gatewayObjects";
 import { metadataDeny } from "./metadataPolicy";
 import { operatorObject } from "../kubernetes/operatorObject";
 
@@ -23,12 +21,6 @@ export interface ClusterNetworkArgs extends Dependencies {
   readonly mtu: MtuChain;
   /** Directory of the chart with the CRDs of the Gateway API. */
   readonly gatewayApiChart: string;
-  /** Creates the shared Gateway for these host names. Without them, `sharedGateway` creates it. */
-  readonly hostnames?: readonly string[];
-  /** Issuer of the certificates of `hostnames`; default: `staging`. */
-  readonly environment?: Environment;
-  /** Addresses that ExternalDNS publishes for `hostnames`. */
-  readonly publicAddresses?: readonly pulumi.Input<string>[];
   /** Default: that of a hybrid cluster. */
   readonly placement?: ClusterPlacement;
   /** How clients reach the Gateway. Default: directly, at the addresses of the nodes. */
@@ -51,8 +43,7 @@ export class ClusterNetwork extends pulumi.ComponentResource {
     args: ClusterNetworkArgs,
     opts?: pulumi.ComponentResourceOptions,
   ) {
-    const { mtu, gatewayApiChart, hostnames, environment = "staging", publicAddresses = [] } = args;
-    const dependsOn = dependenciesOf(args);
+    const { mtu, gatewayApiChart, dependsOn = [] } = args;
     super("hybrid:cluster:ClusterNetwork", name, { mtuBytes: mtu.ciliumMtuBytes }, opts);
 
     // Cilium checks for the CRDs only at its start. Their deletion would delete all routes, so they
@@ -119,19 +110,6 @@ export class ClusterNetwork extends pulumi.ComponentResource {
         parent: this,
         dependsOn: [cilium],
       });
-    }
-    if (hostnames !== undefined) {
-      createGatewayObjects(
-        name,
-        {
-          hostnames: Promise.resolve(hostnames),
-          environment,
-          gateway: args.gateway,
-          dnsTargets: publicAddresses,
-          dependsOn: this.podNetwork,
-        },
-        this,
-      );
     }
     this.registerOutputs({});
   }

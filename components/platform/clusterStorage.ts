@@ -11,7 +11,7 @@ import {
   machinesWithVolumes,
   proxmoxStorageClass,
 } from "../../config/model/storage/volumeClasses";
-import { type Dependencies, dependenciesOf } from "../run/dependencies";
+import type { Dependencies } from "../run/dependencies";
 import { hasOtherLocations } from "../../config/model/nodes/labels";
 import type { Settings } from "../../config/sections/settings";
 import { placementOf } from "../../config/model/nodes/placement";
@@ -45,7 +45,7 @@ export class ClusterStorage extends pulumi.ComponentResource {
     opts?: pulumi.ComponentResourceOptions,
   ) {
     const { settings, hcloudToken } = args;
-    const dependsOn = dependenciesOf(args);
+    const { dependsOn = [] } = args;
     const { location } = settings.sites.vps;
     const [hasVps, hasVms] = [hasVendor(settings, "hetzner"), hasVendor(settings, "proxmox")];
     const nodeNames = localPathNodes(settings.nodes);

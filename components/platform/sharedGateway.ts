@@ -1,17 +1,20 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { type Dependencies, dependenciesOf } from "../run/dependencies";
+import type { Dependencies } from "../run/dependencies";
 import { authorityOf } from "../../config/base/kubernetes/clusterIssuer";
 import { managedZones } from "../../config/model/dns/managedZones";
 import { listenerHostnames } from "../../config/model/apps/apps";
 import { hasTenants, tenantListenersOf } from "../../config/model/network/gatewayListeners";
 import type { Settings, Site } from "../../config/sections/settings";
 import { type TopologyNode, topologyOf } from "../../config/model/nodes/topology";
+import { orRefuse } from "../../config/problems/refusal";
+import { requireArguments } from "../run/arguments";
 import { allDeclared, declarationsOf } from "../routing/declarations";
 import type { ClusterNetwork } from "./clusterNetwork";
 import { createGatewayObjects } from "./gatewayObjects";
 import { resolveOwnNames } from "./ownNames";
 
-export interface SharedGatewayArgs extends Dependencies {
+/** What the Gateway reads of a HybridCluster. */
+interface GatewayCluster {
   readonly settings: Pick<Settings, "gateway" | "certificates" | "dns"> &
     Partial<Pick<Settings, "apps" | "features" | "nodes" | "cluster">>;
   readonly network: ClusterNetwork;
@@ -22,10 +25,14 @@ export interface SharedGatewayArgs extends Dependencies {
   }[];
 }
 
+export interface SharedGatewayArgs extends Dependencies {
+  readonly cluster: GatewayCluster;
+}
+
 /** The addresses at which clients reach the Gateway and the published ports. */
 function entryAddresses(
-  settings: SharedGatewayArgs["settings"],
-  nodes: SharedGatewayArgs["nodes"],
+  settings: GatewayCluster["settings"],
+  nodes: GatewayCluster["nodes"],
 ): readonly pulumi.Input<string>[] {
   const { entry } = topologyOf<TopologyNode>({ ...settings, nodes: settings.nodes ?? nodes });
   if (entry.address !== undefined) return [entry.address];
@@ -36,10 +43,12 @@ function entryAddresses(
 }
 
 /** Creates the Gateway for traffic from clients. cert-manager issues a certificate for each host name. */
-export function sharedGateway(
-  name: string,
-  { settings, network, nodes, ...dependencies }: SharedGatewayArgs,
-): void {
+export function sharedGateway(name: string, args: SharedGatewayArgs): void {
+  orRefuse(() => {
+    requireArguments("sharedGateway", args, ["cluster"]);
+  });
+  const { cluster, dependsOn = [] } = args;
+  const { settings, network, nodes } = cluster;
   const publicAddresses = entryAddresses(settings, nodes);
   declarationsOf(settings).addresses = publicAddresses;
   const listeners = allDeclared(settings).then((declarations) => {
@@ -58,7 +67,7 @@ export function sharedGateway(
       dnsTargets: managedZones(settings.dns).length > 0 ? targets : [],
       zones: settings.dns.zones.length > 0 ? settings : undefined,
       // The dependencies prevent failed challenges: cert-manager retries them after up to 30 minutes.
-      dependsOn: [...network.podNetwork, ...dependenciesOf(dependencies)],
+      dependsOn: [...network.podNetwork, ...dependsOn],
     },
     network,
   );

@@ -175,10 +175,3 @@ export function createGeneratedSecret(
   );
   return createServiceSecret(name, args, { ...opts, dependsOn: seed });
 }
-
-export {
-  /** @deprecated Use `createGeneratedSecret`. */
-  createGeneratedSecret as seededSecret,
-  /** @deprecated Use `createServiceSecret`. */
-  createServiceSecret as serviceSecret,
-};

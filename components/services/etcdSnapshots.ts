@@ -1,34 +1,13 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type Dependencies, dependenciesOf } from "../run/dependencies";
-import type { Settings } from "../../config/sections/settings";
-import type { BackupSecretKey } from "../../config/base/secrets/coreSecrets";
 import { topologyOf } from "../../config/model/nodes/topology";
 import { etcdBackupNamespace, etcdBackupRole } from "../etcd/names";
 import { snapshotNames, snapshotSpec, snapshotStatement, usesDerivedKey } from "../etcd/snapshots";
-import { backupKeysOf, type InCluster, joinCluster, type WithInputs } from "./inCluster";
-import type { DerivedKeys } from "../keys/derivedKeys";
+import { backupKeysOf, type InCluster, joinCluster } from "./inCluster";
+import type { HybridCluster } from "../hybridCluster";
 import { bucketSecretKeys } from "../uploads/bucketUpload";
 import { operatorObject } from "../kubernetes/operatorObject";
 import { createRecipient } from "../uploads/sealBackup";
-
-export interface EtcdSnapshotsArgs extends Dependencies {
-  /** A validated stack file. */
-  readonly settings: Pick<Settings, "cluster"> & Partial<Pick<Settings, "nodes">>;
-  /** Credentials of the backup bucket, if the stack file configures one. */
-  readonly backupKeys?: Readonly<Record<BackupSecretKey, pulumi.Output<string>>> | undefined;
-  /** `auth.keys`. Required with `hybrid:backup`. */
-  readonly keys?: DerivedKeys | undefined;
-}
-
-function argsOf({ cluster }: InCluster): EtcdSnapshotsArgs {
-  const { settings, auth } = cluster;
-  return {
-    settings,
-    keys: auth.keys,
-    backupKeys: backupKeysOf(cluster, settings.cluster.etcd.snapshots),
-  };
-}
 
 /**
  * Uploads encrypted etcd snapshots to a bucket on a schedule. Creates nothing unless
@@ -38,18 +17,12 @@ export class EtcdSnapshots extends pulumi.ComponentResource {
   /** Description of the backups for the stack output. */
   public readonly backups: string;
 
-  public constructor(
-    name: string,
-    inputs: WithInputs<EtcdSnapshotsArgs> | InCluster,
-    options?: pulumi.ComponentResourceOptions,
-  ) {
-    const [args, opts] = joinCluster(
-      { type: "EtcdSnapshots", name, expand: argsOf },
-      inputs,
-      options,
-    );
-    const { settings, backupKeys } = args;
-    const dependsOn = dependenciesOf(args);
+  public constructor(name: string, args: InCluster, options?: pulumi.ComponentResourceOptions) {
+    const read = (cluster: HybridCluster) =>
+      backupKeysOf(cluster, cluster.settings.cluster.etcd.snapshots);
+    const component = { type: "EtcdSnapshots", name, read };
+    const { needs: backupKeys, dependsOn, opts } = joinCluster(component, args, options);
+    const { settings, auth } = args.cluster;
     const { talosVersion, etcd } = settings.cluster;
     super("hybrid:cluster:EtcdSnapshots", name, { talosVersion }, opts);
     const child = { parent: this };
@@ -98,26 +71,19 @@ export class EtcdSnapshots extends pulumi.ComponentResource {
       );
       const recipients: pulumi.Resource[] = [];
       if (usesDerivedKey(etcd.snapshots)) {
-        if (args.keys === undefined) {
-          throw new pulumi.ResourceError(
-            "hybrid:backup: expected the keys that encrypt the etcd snapshots, got none. Fix: in index.ts, add 'keys: auth.keys' to the arguments of EtcdSnapshots",
-            this,
-            true,
-          );
-        }
-        recipients.push(createRecipient(name, etcdBackupNamespace, args.keys, inNamespace));
+        recipients.push(createRecipient(name, etcdBackupNamespace, auth.keys, inNamespace));
       }
       new k8s.batch.v1.CronJob(
         `${name}-job`,
         {
           metadata: { name: snapshotNames.job, namespace: etcdBackupNamespace },
-          spec: snapshotSpec(talosVersion, etcd.snapshots, settings.nodes && topologyOf(settings)),
+          spec: snapshotSpec(talosVersion, etcd.snapshots, topologyOf(settings)),
         },
         { ...child, dependsOn: [account, keys, ...recipients] },
       );
     }
-    const controlPlanes = settings.nodes?.filter(({ role }) => role === "controlplane");
-    this.backups = snapshotStatement(etcd.snapshots, controlPlanes?.length);
+    const controlPlanes = settings.nodes.filter(({ role }) => role === "controlplane");
+    this.backups = snapshotStatement(etcd.snapshots, controlPlanes.length);
     this.registerOutputs({ backups: this.backups });
   }
 }

@@ -1,43 +1,19 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { editFix } from "../../config/problems/fix";
 import { orRefuse } from "../../config/problems/refusal";
-import type { Settings } from "../../config/sections/settings";
 import { type BackupSecretKey, backupSecretKeys } from "../../config/base/secrets/coreSecrets";
-import { lateValues, throwProblems } from "../../config/settingsInCode";
-import { isPlainObject } from "../../config/base/values";
+import { throwProblems } from "../../config/settingsInCode";
 import { componentOptions } from "../cluster/defaults";
-import { type Dependencies, dependenciesOf } from "../run/dependencies";
-import { guardSection } from "../guards/changeGuard";
+import { guardComponent } from "../guards/changeGuard";
 import type { HybridCluster } from "../hybridCluster";
-import { copyProblems } from "../../config/copiedSettings";
+import { requireArguments } from "../run/arguments";
 
 /** The arguments of a component that takes everything from its cluster. */
-export interface InCluster extends Dependencies {
-  /** Gives the settings, the secrets, the provider and the dependencies. */
+export interface InCluster {
+  /** Gives the settings, the secrets and the provider. */
   readonly cluster: HybridCluster;
-}
-
-/** Arguments whose secrets can also be plain texts or promises. */
-export type WithInputs<Args> = {
-  readonly [Key in keyof Args]: Key extends SecretArgument ? SecretInputs<Args[Key]> : Args[Key];
-};
-
-const secretArguments = ["auth", "backupKeys", "credentials", "secrets"] as const;
-type SecretArgument = (typeof secretArguments)[number];
-
-type SecretInputs<Value> =
-  Value extends pulumi.OutputInstance<infer Plain>
-    ? pulumi.Input<Plain>
-    : Value extends ((...args: never) => unknown) | { readonly hex: unknown }
-      ? Value
-      : { readonly [Key in keyof Value]: SecretInputs<Value[Key]> };
-
-function asSecrets(value: unknown): unknown {
-  if (typeof value === "string" || value instanceof Promise) return pulumi.secret(value);
-  if (Array.isArray(value)) return value.map(asSecrets);
-  if (pulumi.Output.isInstance(value)) return value;
-  if (!isPlainObject(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, member]) => [key, asSecrets(member)]));
+  /** What its resources wait for, besides `platform` of the cluster. */
+  readonly dependsOn?: readonly pulumi.Resource[];
 }
 
 /** The keys of the bucket, if a component has one. */
@@ -56,55 +32,38 @@ export function requireSetting<Value>(path: string, value: Value | undefined, ty
   return value as Value;
 }
 
-interface Component<Args, Short> {
+interface Component<Needs> {
   readonly type: string;
   readonly name: string;
-  /** Its arguments from those with a cluster. */
-  readonly expand: (short: Short) => Args;
-  /** What the guard of the cluster judges. */
-  readonly section?: (args: Args) => Partial<Settings>;
+  /** Reads what it needs of the cluster. An error refuses the run, also if the program catches it. */
+  readonly read: (cluster: HybridCluster) => Needs;
 }
 
-/** The complete arguments and the options of a component in a cluster. It waits for the guard of that cluster. */
-export const joinCluster = <
-  Args extends Dependencies & { readonly settings: object },
-  Short extends InCluster,
->(
-  { type, name, expand, section }: Component<Args, Short>,
-  inputs: WithInputs<Args> | Short,
+interface Joined<Needs> {
+  readonly needs: Needs;
+  /** Those of the arguments, after the cluster's platform. */
+  readonly dependsOn: readonly pulumi.Resource[];
+  /** With the cluster's provider and its `helmValues`. They wait for the guard of the cluster. */
+  readonly opts: pulumi.ComponentResourceOptions;
+}
+
+/** Tells the guard of a cluster about one of its components. */
+export const joinCluster = <Needs>(
+  { type, name, read }: Component<Needs>,
+  args: InCluster,
   opts: pulumi.ComponentResourceOptions | undefined,
-): readonly [Args, pulumi.ComponentResourceOptions] =>
+): Joined<Needs> =>
   orRefuse(() => {
-    const [args, completeOpts] =
-      "cluster" in inputs
-        ? fromCluster(inputs, expand(inputs), opts)
-        : [withSecrets<Args>(inputs), componentOptions(opts)];
-    const judged = section?.(args) ?? {};
-    throwProblems(lateValues(judged, ["settings"]));
-    throwProblems(copyProblems(args.settings, false));
-    guardSection({ type, name }, args.settings, judged);
-    return [args, completeOpts];
+    requireArguments(type, args, ["cluster"]);
+    const { cluster, dependsOn = [] } = args;
+    const needs = read(cluster);
+    guardComponent({ type, name }, cluster.settings);
+    return {
+      needs,
+      dependsOn: [...cluster.platform, ...dependsOn],
+      opts: componentOptions(
+        { provider: cluster.kubernetes, ...opts },
+        cluster.settings.helmValues,
+      ),
+    };
   });
-
-/** Adds the cluster's platform to the dependencies, and its provider and its `helmValues` to the options. */
-function fromCluster<Args extends Dependencies>(
-  inputs: InCluster,
-  expanded: Args,
-  opts: pulumi.ComponentResourceOptions | undefined,
-): readonly [Args, pulumi.ComponentResourceOptions] {
-  const { platform, kubernetes, settings } = inputs.cluster;
-  const dependsOn = [...platform, ...(expanded.dependsOn ?? []), ...dependenciesOf(inputs)];
-  return [
-    { ...expanded, dependsOn },
-    componentOptions({ provider: kubernetes, ...opts }, settings.helmValues),
-  ];
-}
-
-/** Turns the plain texts and promises among the secret arguments into secret Outputs. */
-function withSecrets<Args>(inputs: WithInputs<Args>): Args {
-  const entries = Object.entries<unknown>(inputs).map(([key, value]) => [
-    key,
-    secretArguments.includes(key as SecretArgument) ? asSecrets(value) : value,
-  ]);
-  return Object.fromEntries(entries) as Args;
-}

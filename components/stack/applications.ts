@@ -13,6 +13,7 @@ import { backUpExports } from "../apps/exportBackups";
 import { guardApps } from "../apps/guard";
 import { type RegistryCredentials, registryCredentials } from "../apps/registry";
 import type { EnabledFeatures } from "../features/createFeatures";
+import { withHelmValues } from "../helm/charts";
 import { homeAccess } from "../home/homeAccess";
 import type { VendorProviders } from "../machines/vendorProviders";
 import { allDeclared } from "../routing/declarations";
@@ -30,8 +31,8 @@ export interface Applications {
 
 /** Creates the applications of the stack file, and runs `custom/index.ts`, which can add others. */
 export function createApplications(
-  { settings, secrets, auth, cluster }: Stack,
-  { vault, features, featureSecrets, backupSecrets }: Services,
+  { settings, secrets, cluster }: Stack,
+  { vault, features, featureSecrets, backupServer }: Services,
   providers: VendorProviders,
 ): Applications {
   const { name } = settings.cluster;
@@ -52,7 +53,7 @@ export function createApplications(
     settings,
     configSecrets: configSecretsOf(secrets, registry),
     featureSecrets,
-    backupSecrets,
+    backupServer,
     dependenciesOf: (app) => featureDependencies(app, settings, features),
   };
   const createApp: CustomContext["createApp"] = (app, opts) =>
@@ -63,6 +64,9 @@ export function createApplications(
     );
   const apps = settings.apps.map((entry) => ({ entry, app: createApp(entry) }));
 
+  // The owner's code can install a chart of the catalogue, as `createGpuStack` does. Only later resources inherit
+  // this transformation: the components have their own.
+  pulumi.runtime.registerStackTransformation(withHelmValues(settings.helmValues));
   // The owner's code creates the pods of these applications, so it waits for them.
   const withoutPods = apps.filter(({ entry }) => isExternal(entry)).map(({ app }) => app);
   const custom = runCustom(projectDirectory(), {
@@ -77,7 +81,7 @@ export function createApplications(
   guardApps(settings, custom);
   // `guardApps` reports a failure of the owner's code.
   allDeclared(settings).then(
-    () => auth.keys.warnOfUnusedNumbers(),
+    () => cluster.auth.keys.warnOfUnusedNumbers(),
     () => undefined,
   );
 

@@ -1,11 +1,13 @@
 // @lazyImports
 import type * as pulumi from "@pulumi/pulumi";
 import type { Secrets } from "../../config/load";
+import { coreLoginOf } from "../../config/model/features/coreLogin";
 import type { Settings } from "../../config/sections/settings";
-import { type BackupSecrets, prepareVolumeBackups } from "../apps/volumeBackups";
 import { claimBackups } from "../backup/claims/claimBackups";
 import { objectBackups } from "../backup/objects";
-import type { PersistentAuth } from "../cluster/persistentAuth";
+import { repositoryKey } from "../backup/key";
+import { type BackupServer, createBackupServer } from "../backup/server";
+import { clientSecretIn } from "../features/clientSecret";
 import type { SharedSecret } from "../features/context";
 import {
   createFeatures,
@@ -16,6 +18,7 @@ import {
 import { GaleraDns } from "../galeraDns";
 import { GpuInference } from "../gpuInference";
 import type { HybridCluster } from "../hybridCluster";
+import { inferenceNamespace } from "../inference/names";
 import { sharedGateway } from "../platform/sharedGateway";
 import { EtcdSnapshots } from "../services/etcdSnapshots";
 import { ProviderDns } from "../services/providerDns";
@@ -26,7 +29,6 @@ import { createLoginJob } from "../vault/loginJob";
 export interface Stack {
   readonly settings: Settings;
   readonly secrets: Secrets;
-  readonly auth: PersistentAuth;
   readonly cluster: HybridCluster;
 }
 
@@ -34,7 +36,7 @@ export interface Services {
   readonly dns: GaleraDns | undefined;
   readonly vault: Vault;
   readonly etcdSnapshots: EtcdSnapshots;
-  readonly backupSecrets: BackupSecrets | undefined;
+  readonly backupServer: BackupServer | undefined;
   readonly features: EnabledFeatures;
   /** What the features have generated for others. */
   readonly featureSecrets: readonly SharedSecret[];
@@ -43,38 +45,26 @@ export interface Services {
 
 /** Creates what runs between the cluster and its applications: DNS, the Gateway, Vault, backups, features and inference. */
 export function createServices(stack: Stack): Services {
-  const { settings, secrets, auth, cluster } = stack;
+  const { settings, secrets, cluster } = stack;
   const { name } = settings.cluster;
-  const { platform } = cluster;
+  const { platform, auth } = cluster;
   const inCluster = { provider: cluster.kubernetes };
 
   const featureArgs = { settings, secrets, seed: auth.unsealKeys[0], keys: auth.keys };
   const firstFeatures = createFirstFeatures(featureArgs, { ...inCluster, dependsOn: platform });
   // Admission checks what an operator creates, until its policies skip the operator's namespaces.
-  const beforeOperators = [...platform, ...prerequisitesOf(firstFeatures)];
+  const beforeOperators = prerequisitesOf(firstFeatures);
 
   const dns = createGaleraDns(stack, beforeOperators);
   const providerDns = createProviderDns(stack);
   sharedGateway(`${name}-network`, {
-    settings,
-    network: cluster.network,
-    nodes: cluster.nodes,
+    cluster,
     dependsOn: [dns, providerDns].filter((component) => component !== undefined),
   });
 
-  const backupKeys = secrets.backup;
-  const vault = new Vault(
-    `${name}-vault`,
-    { settings, backupKeys, auth, secrets: secrets.vault, dependsOn: platform },
-    inCluster,
-  );
-  const etcdSnapshots = new EtcdSnapshots(
-    `${name}-etcd`,
-    { settings, backupKeys, keys: auth.keys, dependsOn: platform },
-    inCluster,
-  );
-  const backupSecrets = backupKeys && { ...backupKeys, password: auth.appBackupPassword };
-  createBackups(stack, backupSecrets);
+  const vault = new Vault(`${name}-vault`, { cluster });
+  const etcdSnapshots = new EtcdSnapshots(`${name}-etcd`, { cluster });
+  const backupServer = createBackups(stack);
 
   const features = createFeatures(
     { ...featureArgs, namespaceOwners: { dns } },
@@ -87,56 +77,51 @@ export function createServices(stack: Stack): Services {
     dependsOn: [vault, ...features.components.flatMap((feature) => feature.neededBy())],
   });
 
-  const inference = createInference(stack, featureSecrets, [...beforeOperators, ...vault.ready]);
-  return { dns, vault, etcdSnapshots, backupSecrets, features, featureSecrets, inference };
+  const inference = createInference(stack, vault, featureSecrets, beforeOperators);
+  return { dns, vault, etcdSnapshots, backupServer, features, featureSecrets, inference };
 }
 
 function createGaleraDns(
-  { settings, secrets, auth, cluster }: Stack,
+  { settings, cluster }: Stack,
   dependsOn: readonly pulumi.Resource[],
 ): GaleraDns | undefined {
   if (settings.dns.zones.length === 0) return undefined;
-  return new GaleraDns(
-    `${settings.cluster.name}-dns`,
-    { settings, backupKeys: secrets.backup, credentials: auth, nodes: cluster.nodes, dependsOn },
-    { provider: cluster.kubernetes },
-  );
+  return new GaleraDns(`${settings.cluster.name}-dns`, { cluster, dependsOn });
 }
 
-function createProviderDns({ settings, secrets, cluster }: Stack): ProviderDns | undefined {
-  if (secrets.dnsToken === undefined) return undefined;
-  return new ProviderDns(
-    `${settings.cluster.name}-dns-provider`,
-    { settings, token: secrets.dnsToken, dependsOn: cluster.platform },
-    { provider: cluster.kubernetes },
-  );
+function createProviderDns({ settings, cluster }: Stack): ProviderDns | undefined {
+  if (settings.dns.provider === undefined) return undefined;
+  return new ProviderDns(`${settings.cluster.name}-dns-provider`, { cluster });
 }
 
 /** Creates the backup server, and the backups of marked claims and of Kubernetes objects. */
-function createBackups(
-  { settings, auth, cluster }: Stack,
-  secrets: BackupSecrets | undefined,
-): void {
-  if (settings.appBackups !== undefined) {
-    const opts = { provider: cluster.kubernetes, dependsOn: [...cluster.platform] };
-    prepareVolumeBackups(settings, secrets, opts);
-  }
+function createBackups({ settings, secrets, cluster }: Stack): BackupServer | undefined {
+  const { keys, appBackupPassword: oldPassword } = cluster.auth;
+  const { appBackups: bucket } = settings;
+  const { backup: bucketKeys } = secrets;
+  const server =
+    bucket &&
+    bucketKeys &&
+    createBackupServer(
+      { settings, bucket, bucketKeys, key: keys.hex(...repositoryKey), oldPassword },
+      { provider: cluster.kubernetes, dependsOn: [...cluster.platform] },
+    );
   if (settings.backup !== undefined) {
     claimBackups(settings);
-    objectBackups(settings, auth.keys);
+    objectBackups(settings, keys);
   }
+  return server;
 }
 
 function createInference(
   { settings, cluster }: Stack,
+  vault: Vault,
   featureSecrets: readonly SharedSecret[],
   dependsOn: readonly pulumi.Resource[],
 ): GpuInference | undefined {
-  const { hostname } = settings.inference;
-  if (hostname === undefined) return undefined;
-  return new GpuInference(
-    `${settings.cluster.name}-inference`,
-    { settings, hostname, featureSecrets, dependsOn },
-    { provider: cluster.kubernetes },
-  );
+  if (settings.inference.hostname === undefined) return undefined;
+  const login = coreLoginOf(settings, "inference");
+  const loginSecret = login && clientSecretIn(featureSecrets, inferenceNamespace, login);
+  const args = { cluster, vault, loginSecret, dependsOn };
+  return new GpuInference(`${settings.cluster.name}-inference`, args);
 }

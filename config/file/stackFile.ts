@@ -9,18 +9,9 @@ import type { ParsedStackFile } from "./parsedStackFile";
 import { sizeError } from "./yamlLimits";
 import { decodeText, encodingErrors } from "./yamlText";
 
-/** A stack file that is missing or cannot be parsed. */
+/** A stack file that is missing or cannot be parsed. Without a fix, its problem may list several problems with theirs. */
 export class StackFileError extends FixableError {
   public readonly isInvalidInput = true;
-
-  /**
-   * @param problem without a fix, the whole message, which may list several problems with their fixes
-   * @param fixOrOptions the released constructor takes the options of an `Error`
-   */
-  public constructor(problem = "", fixOrOptions?: string | ErrorOptions) {
-    const hasFix = typeof fixOrOptions === "string";
-    super(problem, hasFix ? fixOrOptions : undefined, hasFix ? undefined : fixOrOptions);
-  }
 }
 
 export { stackNames };

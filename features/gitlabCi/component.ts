@@ -14,11 +14,6 @@ import { type GitlabCi, jobsNamespace, runnerNamespace } from "./schema";
 const component: FeatureComponent<GitlabCi> = ({ name, settings, keys, opts }) => {
   const app = runnerAppOf(settings);
   if (app === undefined) return {};
-  if (keys === undefined) {
-    throw new pulumi.RunError(
-      `hybrid:apps: the runner of ${app.name} needs the derived keys, which your index.ts does not pass. Fix: add 'keys: auth.keys' to the first argument of createFeatures`,
-    );
-  }
   const token = pulumi.interpolate`glrt-${keys.text("gitlabCi", "runner", 40)}`;
   const stringData = { [tokenSecret.key]: token };
   const metadata = { name: tokenSecret.name, namespace: runnerNamespace };

@@ -14,7 +14,6 @@ import { rotationAnnotation, serviceKey } from "./values";
 /** Creates the secrets of Harbor. Those that its database depends on are the same when it is switched on again. */
 const component: FeatureComponent<Harbor> = (context) => {
   const { name, settings, seed, keys, opts } = context;
-  if (seed === undefined) throw new pulumi.RunError("harbor: expected 'seed' in createFeatures");
   const derived = (use: string, length: number): pulumi.Output<string> =>
     pulumi
       .secret(seed)
@@ -27,12 +26,9 @@ const component: FeatureComponent<Harbor> = (context) => {
       );
   // An administrator of the cluster can compute all that derives from `seed`, so a rotation splits one of `keys`.
   const isRotated = keyNumberOf(settings.keyNumbers, ...serviceKey) > 1;
-  if (isRotated && !keys) throw new pulumi.RunError("harbor: expected 'keys' in createFeatures");
-  const rotated = keys?.text(...serviceKey, 32);
+  const rotated = keys.text(...serviceKey, 32);
   const service = (use: string, start: number): pulumi.Output<string> =>
-    isRotated && rotated
-      ? rotated.apply((text) => text.slice(start, start + 16))
-      : derived(use, 16);
+    isRotated ? rotated.apply((text) => text.slice(start, start + 16)) : derived(use, 16);
 
   const registry = new random.RandomPassword(
     `${name}-registry`,

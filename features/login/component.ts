@@ -27,7 +27,7 @@ function authentikSecrets(
   { name, opts, keys }: Pick<FeatureContext, "name" | "opts" | "keys">,
 ): readonly SharedSecret[] {
   // Authentik generates this key. The call marks its number as used.
-  keys?.numberOf(...signingKeyId);
+  keys.numberOf(...signingKeyId);
   // Its database depends on them.
   const lasting = (noun: string, length: number, key: string): pulumi.Output<string> => {
     const secret = { namespace, name: secretNames.variables, key };
@@ -53,10 +53,7 @@ function authentikSecrets(
 /** Gives each client its secret: the stored one, or else a generated one. */
 const component: FeatureComponent<LoginSettings, Requests["login"]> = (context) => {
   const { own, settings, requests, secrets, keys } = context;
-  const rotated =
-    keys !== undefined && keys.numberOf("login", "clients") > 1
-      ? keys.hex("login", "clients")
-      : undefined;
+  const rotated = keys.numberOf("login", "clients") > 1 ? keys.hex("login", "clients") : undefined;
   const generated = (noun: string, length: number): pulumi.Output<string> => {
     const first = generatePassword(context, noun, length);
     return rotated?.apply((key) => deriveText(key, "login", noun, 1, length)) ?? first;

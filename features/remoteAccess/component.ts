@@ -12,11 +12,6 @@ import { labelsOf } from "./workload";
 
 /** Creates the server's key, and what needs the addresses of the entry. */
 const component: FeatureComponent<RemoteAccess> = ({ name, own, settings, keys, opts }) => {
-  if (keys === undefined) {
-    throw new pulumi.RunError(
-      "hybrid:remoteAccess: needs the derived keys, which your index.ts does not pass. Fix: add 'keys: auth.keys' to the first argument of createFeatures",
-    );
-  }
   const privateKey = keys
     .hex(...serverKey)
     .apply((hex) => Buffer.from(hex, "hex").toString("base64"));

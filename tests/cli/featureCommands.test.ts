@@ -61,7 +61,6 @@ it.each([
   "monitoring test",
   "postgres backup",
   "postgres restore latest",
-  "feature login reset-factor alice",
 ])("hybrid %s refuses the cluster of another stack", async (line) => {
   const { fake, hybrid } = await deployed("larger");
   const { code, stdout, stderr, calls } = await hybrid(`${line} --stack main`, { input: "yes\n" });
@@ -70,17 +69,9 @@ it.each([
 });
 
 it.each([
-  ["feature wiki test", 1, "expected one that is on ("],
-  ["feature gitops sync", 1, "hybrid:gitops: is missing in Pulumi.main.yaml"],
   ["telemetry dashboards", 1, "hybrid:telemetry: is missing in Pulumi.main.yaml"],
-  [
-    "feature postgres drop",
-    2,
-    'postgres: expected a command, got "drop". Fix: hybrid postgres backup',
-  ],
-  ["feature postgres restore", 2, "missing required argument 'moment'"],
-  ["feature -- postgres backup --stack larger", 2, "unknown option '--stack'"],
-  ["feature postgres restore latest from=../b", 2, "from: expected a folder"],
+  ["postgres restore", 2, "missing required argument 'moment'"],
+  ["postgres restore latest --from ../b", 2, "from: expected a folder"],
   ["postgres restore latest --image postgres", 2, "image: expected a tag"],
   ["postgres restore 2020-11-21T14:30", 2, "moment: expected a time with its zone"],
   ["postgres restore 2999-11-21T14:30+01", 2, "in the past, got 2999-11-21T13:30:00.000Z"],
@@ -153,7 +144,6 @@ describe("hybrid postgres restore", () => {
 
   it.each([
     ["postgres restore latest wiki --from old", "old"],
-    ["feature postgres restore latest from=old wiki", "old"],
     ["postgres restore latest", "now"],
   ])(
     "%s reads the folder %s, also after a failed look, and removes its cluster",

@@ -4,6 +4,7 @@ import { coreNamespaces } from "../../config/model/cluster/installedParts";
 import type { AppSettings } from "../../config/sections/app";
 import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/base/json";
 import { everything, recordGraph } from "../support/programGraph";
+import { backupServerFor } from "../support/backupServer";
 import { record } from "../support/record";
 import { settings } from "../support/settings";
 
@@ -115,14 +116,12 @@ describe("an application with volumes", () => {
 describe("the volume backup of an application", () => {
   const wiki: AppSettings = { ...blog, site: "home", volumes: { "/data": 20 }, user: 1000 };
   const appBackups = { bucket: "backups", endpoint: "https://s3.example.net:9000/" };
-  const backupSecrets = {
-    password: pulumi.secret("p"),
-    backupAccessKeyId: pulumi.secret("k"),
-    backupSecretKey: pulumi.secret("s"),
-  };
   const jobs = async (app = wiki): Promise<readonly JsonObject[]> => {
-    const args = { app, settings: settings({ apps: [app], appBackups }), backupSecrets };
-    const recorded = await record((opts) => new App("wiki", args, opts));
+    const stack = settings({ apps: [app], appBackups });
+    const recorded = await record((opts) => {
+      const backupServer = backupServerFor(stack, {});
+      return new App("wiki", { app, settings: stack, backupServer }, opts);
+    });
     return recorded.flatMap(({ type, inputs }) =>
       type.endsWith(":CronJob") ? [inputs as JsonObject] : [],
     );

@@ -1,7 +1,6 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { App } from "../../components/app";
 import { guardApps } from "../../components/apps/guard";
-import { prepareVolumeBackups } from "../../components/apps/volumeBackups";
 import { inferenceLabels, inferenceNamespace, proxyPort } from "../../components/inference/names";
 import { publicRoute } from "../../components/apps/publicRoute";
 import type { AppInput } from "../../config/sections/app";
@@ -9,6 +8,7 @@ import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/
 import type { Settings } from "../../config/sections/settings";
 import { validate } from "../../config/validate";
 import { CiliumPolicies, type Pod } from "../support/ciliumPolicies";
+import { backupServerFor } from "../support/backupServer";
 import { record } from "../support/record";
 import { settingsInput, settings as settingsWith } from "../support/settings";
 
@@ -22,8 +22,6 @@ const served = (name: string, port: number): AppInput => ({
 const login = { ...served("login", 9000), ports: [{ port: 5432 }] };
 const s3 = served("s3", 8333);
 const client: AppInput = { name: "client", image: "a:1", site: "vps" };
-const secret = pulumi.secret("s");
-const backupSecrets = { password: secret, backupAccessKeyId: secret, backupSecretKey: secret };
 
 const works = ["200", "200"];
 const timesOut = ["timeout", "timeout"];
@@ -35,8 +33,8 @@ type OwnCode = (settings: Settings, opts: pulumi.ComponentResourceOptions) => un
 async function cluster(apps: readonly AppInput[], more: object = {}, ownCode?: OwnCode) {
   const settings = settingsWith({ apps: [...apps], ...more });
   const recorded = await record((opts) => {
-    prepareVolumeBackups(settings, backupSecrets, opts);
-    for (const app of settings.apps) new App(app.name, { app, settings, backupSecrets }, opts);
+    const backupServer = backupServerFor(settings, opts);
+    for (const app of settings.apps) new App(app.name, { app, settings, backupServer }, opts);
     guardApps(settings, ownCode?.(settings, opts));
   });
   const of = (kind: string): readonly JsonObject[] =>

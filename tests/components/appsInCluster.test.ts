@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { App } from "../../components/app";
 import { declarationsOf } from "../../components/routing/declarations";
-import { declareApp } from "../../components/apps/fromTypeScript";
+import { declareInCode } from "../../components/apps/fromTypeScript";
 import { guardApps } from "../../components/apps/guard";
 import { setMocks } from "../../components/run/mocks";
 import { ClusterNetwork } from "../../components/platform/clusterNetwork";
@@ -47,7 +47,7 @@ async function deploy(apps: readonly AppInput[], ownCode?: OwnCode, password = "
         { mtu: clusterMtu(settings.sites), gatewayApiChart: "." },
         opts,
       );
-      sharedGateway("n", { settings, network, nodes });
+      sharedGateway("n", { cluster: { settings, network, nodes } });
       for (const app of settings.apps) new App(app.name, { app, settings, configSecrets }, opts);
       guardApps(settings, ownCode?.(settings, opts));
     },
@@ -176,7 +176,7 @@ describe("the owner's TypeScript", () => {
     [{ ...blog, port: 70000 }, /port: expected .* got 70000/],
     [{ name: "blog" }, /image: is missing.*\n.*site: is missing/],
   ])("gets the messages of the stack file for %j", (app, message) => {
-    expect(() => declareApp(app, settingsWith())).toThrow(message);
+    expect(() => declareInCode(app, settingsWith())).toThrow(message);
   });
 
   it.each(["git.example.org", "ai.example.org"])("cannot route %s a second time", async (name) => {
@@ -190,7 +190,7 @@ describe("the owner's TypeScript", () => {
 
   it("is checked together with the stack file", async () => {
     const settings = settingsWith({ apps: [{ ...blog, hostname: git.hostname }] });
-    declareApp(git, settings);
+    declareInCode(git, settings);
     guardApps(settings);
     await expect(declarationsOf(settings).accepted).rejects.toThrow(
       /App\("git"\).hostname.*expected another hostname.*expected 22\/tcp in the list/s,

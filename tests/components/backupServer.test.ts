@@ -1,8 +1,6 @@
 import { execFileSync } from "node:child_process";
-import * as pulumi from "@pulumi/pulumi";
 import { images } from "../../catalog/images";
 import { App } from "../../components/app";
-import { prepareVolumeBackups } from "../../components/apps/volumeBackups";
 import {
   clientCredentials,
   credentialFunctions,
@@ -17,6 +15,7 @@ import { type JsonObject, textAt, valueAt } from "../../config/base/json";
 import { isOlder, tagOf } from "../../config/base/versions";
 import { CiliumPolicies } from "../support/ciliumPolicies";
 import { everything, recordGraph } from "../support/programGraph";
+import { backupServerFor } from "../support/backupServer";
 import { record, unwrapSecret } from "../support/record";
 import { settings as settingsWith } from "../support/settings";
 import { type Workload, workloadsIn } from "../support/workloads";
@@ -34,14 +33,9 @@ const shop: AppInput = { ...wiki, name: "shop", site: "vps" };
 
 async function cluster(sections: object, bucketKey = "key of the bucket") {
   const settings = withBackupSettings(settingsWith(sections));
-  const backupSecrets = {
-    password: pulumi.secret("password"),
-    backupAccessKeyId: pulumi.secret("id"),
-    backupSecretKey: pulumi.secret(bucketKey),
-  };
   const recorded = await record((opts) => {
-    prepareVolumeBackups(settings, backupSecrets, opts);
-    for (const app of settings.apps) new App(app.name, { app, settings, backupSecrets }, opts);
+    const backupServer = backupServerFor(settings, opts, { secretKey: bucketKey });
+    for (const app of settings.apps) new App(app.name, { app, settings, backupServer }, opts);
   });
   const objects = recorded
     .map(({ inputs }) => JSON.parse(JSON.stringify(inputs), unwrapSecret) as JsonObject)
@@ -69,7 +63,7 @@ it.each([
   );
 });
 
-it("leaves the claims of an App without backupSecrets to the job for other claims", async () => {
+it("leaves the claims of an App without backupServer to the job for other claims", async () => {
   const settings = withBackupSettings(settingsWith({ backup: appBackups }));
   const recorded = await record((opts) => new App("wiki", { app: wiki, settings }, opts));
   const text = JSON.stringify(recorded.map(({ inputs }) => inputs));

@@ -3,7 +3,7 @@ import { homeLines, recordLines } from "../../cli/deploy/preview/records";
 import { renderedFiles } from "../../cli/deploy/render/renderedFiles";
 import { App } from "../../components/app";
 import { declarationsOf } from "../../components/routing/declarations";
-import { declareApp } from "../../components/apps/fromTypeScript";
+import { declareInCode } from "../../components/apps/fromTypeScript";
 import { appsInState } from "../../components/apps/deployedApps";
 import { guardApps } from "../../components/apps/guard";
 import { homeAccess } from "../../components/home/homeAccess";
@@ -251,7 +251,7 @@ describe("in TypeScript", () => {
 
   it("shares its host name with no public route", async () => {
     const settings = settingsWith();
-    declareApp(app, settings);
+    declareInCode(app, settings);
     declarationsOf(settings).hostnames.push(hostname);
     guardApps(settings);
     await expect(declarationsOf(settings).accepted).rejects.toThrow("another route has too");

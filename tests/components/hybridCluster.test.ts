@@ -31,7 +31,9 @@ interface Built {
   readonly cluster: HybridCluster;
 }
 
-async function build(stack: Settings = settings(), now = new Date()): Promise<Built> {
+const tokens = { hcloudToken: "token", hcloudCsiToken: "hcloud token", proxmoxApiToken: "token" };
+
+async function build(stack: Settings = settings()): Promise<Built> {
   const received: pulumi.runtime.MockCallArgs[] = [];
   const generated = { machineSecrets: await secrets, clientConfiguration };
   let cluster: HybridCluster | undefined;
@@ -52,9 +54,8 @@ async function build(stack: Settings = settings(), now = new Date()): Promise<Bu
         {
           settings: stack,
           auth,
-          hcloudCsiToken: pulumi.secret("hcloud token"),
+          secrets: tokens,
           gatewayApiChart: "./charts/gateway-api-crds",
-          now,
         },
         opts,
       );
@@ -428,7 +429,9 @@ describe("the client certificates of HybridCluster", () => {
     new Date(new X509Certificate(Buffer.from(certificate, "base64")).validTo);
   /** Credentials of the providers, which must not change with time, and certificates of the administrator. */
   const builtAt = async (now: Date) => {
-    const built = await build(settings(), now);
+    const doNotFake = ["nextTick", "queueMicrotask", "setImmediate", "setTimeout"] as const;
+    jest.useFakeTimers({ now, doNotFake: [...doNotFake, "clearImmediate", "clearTimeout"] });
+    const built = await build().finally(() => jest.useRealTimers());
     const { users } = parse(await plain(built.cluster.kubeconfig)) as {
       users: [{ user: { "client-certificate-data": string } }];
     };

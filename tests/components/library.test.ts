@@ -1,11 +1,13 @@
 import * as hcloud from "@pulumi/hcloud";
 import * as pulumi from "@pulumi/pulumi";
 import {
+  App,
   type ClusterSettings,
   GaleraDns,
   GpuInference,
   HybridCluster,
   type MockedResource,
+  ProviderDns,
   setMocks,
   TalosNode,
   Vault,
@@ -54,14 +56,12 @@ it("creates all five components under mocks, and marks each secret", async () =>
   });
   const backup = { bucket: "backups", endpoint: "https://s3.example.net" };
   const settings = settingsInput({ backup }) as ClusterSettings;
-  const cluster = new HybridCluster("hybrid", { settings, secrets });
-  const { settings: all, auth } = cluster;
-  const backupKeys = {
-    backupAccessKeyId: "clear id",
-    backupSecretKey: Promise.resolve("clear key"),
-  };
-  const inCluster = { provider: cluster.kubernetes };
-  const vault = new Vault("vault", { settings: all, auth, secrets: {}, backupKeys }, inCluster);
+  const backupSecretKey = Promise.resolve("clear key");
+  const cluster = new HybridCluster("hybrid", {
+    settings,
+    secrets: { ...secrets, backupSecretKey },
+  });
+  const vault = new Vault("vault", { cluster });
   new GaleraDns("dns", { cluster });
   new GpuInference("inference", { cluster, vault });
   const extra = { ...prodNodes.homeWorker0, name: "extra", address: "10.2.2.9", vmId: 2_209 };
@@ -88,12 +88,11 @@ it("applies helmValues without a stack", async () => {
   ).toEqual(['"own":1', '"own":2']);
 });
 
-it("waits for 'after' also with a cluster", async () => {
+it("lets the resources of a component wait for its argument dependsOn", async () => {
   const run = await setMocks();
   const requests = recordRequests();
-  const after = [new hcloud.Provider("first")];
-  // oxlint-disable-next-line typescript/no-deprecated
-  new Vault("vault", { cluster: clusterOf(), after });
+  const dependsOn = [new hcloud.Provider("first")];
+  new Vault("vault", { cluster: clusterOf(), dependsOn });
   await run.resources();
   const namespace = requests.find(
     ({ name, type }) => name === "vault" && type.endsWith(":Namespace"),
@@ -198,6 +197,37 @@ it.each<[string, () => unknown, RegExp]>([
     /secrets\.sealingCertificate: is missing/,
   ],
   [
+    "Vault with settings in place of its cluster",
+    () => new Vault("vault", { settings: oneVps, secrets } as never),
+    /^Vault: expected the argument cluster, got \{ settings, secrets }\. Fix: pass \{ cluster }/,
+  ],
+  [
+    "GpuInference without its Vault",
+    () => new GpuInference("ai", { cluster: clusterOf() } as never),
+    /^GpuInference: expected the argument vault, got \{ cluster }\. Fix: pass \{ cluster, vault }/,
+  ],
+  [
+    "TalosNode without its cluster",
+    () => new TalosNode("extra", { node: worker } as never),
+    /^TalosNode: expected the argument cluster/,
+  ],
+  [
+    "a token beside the argument secrets",
+    () => new HybridCluster("one-vps", { settings: oneVps, hcloudCsiToken: "a" } as never),
+    /^HybridCluster: expected no other arguments than settings, secrets, .*got hcloudCsiToken\./,
+  ],
+  [
+    "an argument of App that would have no effect",
+    () =>
+      new App("a", { app: { name: "a" }, settings: clusterOf().settings, backups: {} } as never),
+    /^App: expected no other arguments than app, settings, .*got backups\./,
+  ],
+  [
+    "ProviderDns without a provider",
+    () => new ProviderDns("dns", { cluster: clusterOf() }),
+    /settings\.dns\.provider: is missing/,
+  ],
+  [
     "GaleraDns without a zone",
     () => new GaleraDns("dns", { cluster: clusterOf() }),
     /settings\.dns\.zones: is missing/,
@@ -278,14 +308,5 @@ describe("a changed copy of validated settings", () => {
   it("is deployed if it is valid", async () => {
     const resources = await resourcesOf(() => withAdmin("203.0.113.99/32"));
     expect(JSON.stringify(resources)).toContain("203.0.113.99/32");
-  });
-
-  it("is refused by a component that takes only some sections", async () => {
-    await resourcesOf(() => {
-      const { settings: all, auth } = clusterOf();
-      const vault = { ...all.vault, storage: { ...all.vault.storage, sizeGiB: -1 } };
-      const args = { settings: { nodes: all.nodes, vault }, auth, secrets: {} };
-      expect(() => new Vault("vault", args)).toThrow("settings.vault.storage.sizeGiB: expected");
-    });
   });
 });

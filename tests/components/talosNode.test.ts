@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { TalosNode, type TalosNodeArgs } from "../../components/talosNode";
+import { ClusterNode, type NodeArgs } from "../../components/talosNode";
 import type { HomeNodeSettings, VpsNodeSettings } from "../../config/sections/settings";
 import { record } from "../support/record";
 import { homeNode, prodNodes, settings, vpsNode } from "../support/settings";
@@ -23,11 +23,11 @@ const commonArgs = () => ({
 
 const onVps = (
   node: VpsNodeSettings,
-  machine: Partial<Extract<TalosNodeArgs, { site: "vps" }>["machine"]> = {},
+  machine: Partial<Extract<NodeArgs, { site: "vps" }>["machine"]> = {},
 ) =>
   record(
     (opts) =>
-      new TalosNode(
+      new ClusterNode(
         node.name,
         {
           ...commonArgs(),
@@ -52,7 +52,7 @@ const generatedMac = { networkDevices: [{ macAddress: "BC:24:11:00:00:01" }] };
 const atHome = (node: HomeNodeSettings) =>
   record(
     (opts) =>
-      new TalosNode(
+      new ClusterNode(
         node.name,
         {
           ...commonArgs(),

@@ -14,5 +14,4 @@ it("an application that sets its owners gets no step for them", () => {
   });
   const { app } = resolveApp(written, settings());
   expect(ownerSteps(app)).toMatchObject([{ args: ["1000:/mnt/0"] }]);
-  expect(ownerSteps({ ...app, setsOwners: true })).toEqual([]);
 });

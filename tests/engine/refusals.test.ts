@@ -66,7 +66,7 @@ async function watch(stack: string): Promise<() => Promise<readonly string[]>> {
 
 it.each<[string, OwnProgram, RegExp]>([
   ["below an owner's component", { settings: changed, hasParent: true, catches: true }, refusal],
-  ["that only Vault has got", { settings, ofVault: { storage } }, refusal],
+  ["to a Vault that follows an await", { settings: changed, isLate: true }, refusal],
   [
     "to a version, below an owner's component",
     {
@@ -123,10 +123,6 @@ it.each<[string, OwnProgram]>([
         helmValues: { openbao: { server: { dataStorage: { size: "10Gi" } } } },
       },
     },
-  ],
-  [
-    "a later Vault",
-    { settings: changed, ofVault: { storage: { ...storage, sizeGiB: 10 } }, isLate: true },
   ],
 ])("accepts the deployed size from %s", async (_, given) => {
   deploy("prod");

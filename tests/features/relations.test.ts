@@ -3,10 +3,7 @@ import type { Feature, Features } from "../../config/model/features/feature";
 import type { Plan } from "../../config/model/features/plan";
 import type { Received } from "../../config/model/features/requests";
 import { valueAt } from "../../config/base/values";
-import { postgres } from "../../features/postgres";
 import { featureWith, settingsWith } from "../support/plannedFeatures";
-import { audit, queue, shop, totalOf } from "./fixtures/formerFeatures";
-import { partOf, peakOf, steadyMiB, withPeak } from "./fixtures/formerSizes";
 
 declare module "../../config/model/features/plan" {
   interface Requests {
@@ -77,35 +74,6 @@ describe("a need of some sections", () => {
     expect(() => planned(listWith("provider"), { user: {} })).toThrow(
       "expected this section because of hybrid:user",
     );
-  });
-});
-
-// `make check` compiles both fixtures.
-it("a ContainerSize serves the features of 0.3.0 and of 0.4.0", () => {
-  expect(totalOf([withPeak, withPeak], "requestMiB")).toBe(1_024);
-  expect([peakOf(withPeak), steadyMiB(withPeak), partOf(withPeak, "limitMiB")]).toEqual([
-    1_024, 1_024, 2_048,
-  ]);
-});
-
-describe("a feature of release 0.3.0", () => {
-  const forum = featureWith({ asks: { postgres: [{ namespace: "forum" }] } });
-  const list = { shop, audit, queue, postgres, forum };
-
-  it("switches on what it needs and implies, and follows only needs and providers", () => {
-    expect(orderOf(list, { shop: {} })).toBe("postgres queue shop audit");
-    expect(orderOf(list, { shop: { orders: false } })).toBe("postgres shop");
-  });
-
-  it("sends and gets requests, and reads those of newer features", () => {
-    const all = planned(list, { shop: {}, forum: {} });
-    const planOf = (name: string) => all.find(({ key }) => key === name)?.plan;
-    expect(planOf("queue")?.summary).toEqual(["shop: orders"]);
-    expect(planOf("audit")?.summary).toEqual(["shop", "forum"]);
-    expect(planOf("postgres")?.objects?.filter(({ kind }) => kind === "Database")).toMatchObject([
-      { spec: { name: "app_shop" } },
-      { spec: { name: "app_forum" } },
-    ]);
   });
 });
 

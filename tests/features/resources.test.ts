@@ -9,6 +9,7 @@ import { fixedSettingProblems, fixedSettingsOf } from "../../config/deployed/cha
 import type { Settings } from "../../config/sections/settings";
 import { record, type Recorded } from "../support/record";
 import { settings } from "../support/settings";
+import { DerivedKeys } from "../../components/keys/derivedKeys";
 import { directory, notes, type NotesSettings } from "./fixtures/notes";
 
 const withFeatures = (features: readonly PlannedFeature[], helmValues = {}): Settings => ({
@@ -28,7 +29,14 @@ async function create(
     const entries = Object.entries(secrets).map(
       ([key, text]) => [key, pulumi.secret(text)] as const,
     );
-    const args = { settings: stack, secrets: { features: Object.fromEntries(entries) }, directory };
+    const seed = pulumi.secret("seed");
+    const args = {
+      settings: stack,
+      secrets: { features: Object.fromEntries(entries) },
+      seed,
+      keys: new DerivedKeys(seed),
+      directory,
+    };
     ({ outputs } = createFeatures(args, { ...opts, provider, dependsOn: [vault] }));
   });
   return { outputs, resources: resources.slice(1) };

@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { registryLogin } from "../../catalog/registry";
 import { App } from "../../components/app";
-import { prepareVolumeBackups } from "../../components/apps/volumeBackups";
 import type { JsonObject } from "../../config/base/json";
 import { storedSecretKeys } from "../../config/model/apps/storedSecrets";
 import type { Settings } from "../../config/sections/settings";
+import { backupServerFor } from "./backupServer";
 import { record, unwrapSecret } from "./record";
 
 /**
@@ -25,14 +25,13 @@ export async function recordApps(
         registryLogin.hashKey,
       ];
       const configSecrets = Object.fromEntries(keys.map((key) => [key, secret]));
-      const backupSecrets = {
-        password: secret,
-        backupAccessKeyId: secret,
-        backupSecretKey: secret,
-      };
-      prepareVolumeBackups(settings, backupSecrets, opts);
+      const backupServer = backupServerFor(settings, opts, {
+        key: password,
+        accessKeyId: password,
+        secretKey: password,
+      });
       for (const app of settings.apps) {
-        new App(app.name, { app, settings, configSecrets, backupSecrets }, opts);
+        new App(app.name, { app, settings, configSecrets, backupServer }, opts);
       }
     },
     { outputs: () => ({ result: password }) },

@@ -302,11 +302,6 @@ export class Proxmox {
     return [...disks.values()];
   }
 
-  /** The released name of `placedDisks`, for the features of owners. */
-  public volumeDisks(): Promise<readonly ProxmoxDisk[]> {
-    return this.placedDisks();
-  }
-
   /** Waits some seconds for the task. A later list shows its result. */
   public async deleteDisk(host: string, datastore: string, volid: string): Promise<void> {
     const path = `nodes/${host}/storage/${datastore}/content/${encodeURIComponent(volid)}?delay=15`;

@@ -50,8 +50,6 @@ export type App = Omit<
     readonly sharesOn?: string;
     /** Shell script of a ready-made application that runs before each start. */
     readonly setupScript?: string;
-    /** For owners' code: the application starts as root, and sets the owners in its volumes. */
-    readonly setsOwners?: true;
     /** A ready-made application with volumes or a database, which its start can migrate. */
     readonly migrates?: true;
     /** Unless it runs as root, a step before its start creates the directories between a volume and a mount in it. */

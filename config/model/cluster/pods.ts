@@ -1,4 +1,4 @@
-import type { SizeWithPeak } from "../../../catalog/chart";
+import type { ContainerSize } from "../../../catalog/chart";
 import { claimedGib } from "../cost/quantity";
 import type { Plan, PlannedPods } from "../features/plan";
 import { objectsOf } from "../features/planObjects";
@@ -6,7 +6,7 @@ import { type Json, objectsAt, textAt, valueAt } from "../../base/json";
 import { siteLabelKey } from "../../base/kubernetes/siteLabel";
 
 /** The part of a limit that the memory checks count. */
-export const steadyLimitMiB = ({ limitMiB, peakMiB = 0 }: SizeWithPeak): number =>
+export const steadyLimitMiB = ({ limitMiB, peakMiB = 0 }: ContainerSize): number =>
   limitMiB - peakMiB;
 
 /** The memory of a pod, from the first of `keys` that each container states. */

@@ -43,10 +43,7 @@ export function withRequestedSections(sections: Sections, features: Features = {
   const entries = Object.entries(features);
   const needed = entries
     .filter(([key]) => sections[key] !== undefined)
-    .flatMap(([key, feature]) => [
-      ...needsOf(feature, sections[key]),
-      ...relationsOf(feature, sections[key]).implies,
-    ]);
+    .flatMap(([key, feature]) => needsOf(feature, sections[key]));
   const isImplied = (feature: Feature): boolean =>
     needed.includes(feature) && relationsOf(feature).isImplied;
   const added = entries

@@ -45,20 +45,8 @@ interface ConditionalNeed {
   when(written: unknown): boolean;
 }
 
-/** Members of release 0.3.0. `relations.ts` translates them. */
-interface FormerFeature {
-  /** @deprecated Use `when` in `needs`. */
-  implies?(written: unknown): readonly Feature[];
-  /** @deprecated Use the role `provider`. */
-  readonly precedesRequesters?: true;
-  /** @deprecated Use the role `implied provider`. */
-  readonly isImplied?: true;
-  /** @deprecated Use the role `guard`. */
-  readonly readsPlans?: true;
-}
-
 /** One optional capability. `Own` is its section of the stack file, and `AppKeys` the values of its `appKeys`. */
-export interface Feature<Own = unknown, AppKeys = unknown> extends FormerFeature {
+export interface Feature<Own = unknown, AppKeys = unknown> {
   readonly title: string;
   /** Schema of `hybrid:<key>`. Without the section, the feature is off. */
   readonly schema: z.ZodType<Own>;

@@ -5,16 +5,7 @@ import { codeDirectory } from "../../base/root";
 
 /** The optional files of a feature. Each belongs to one layer, and no other layer loads it. */
 export type FeatureFileName =
-  | "component"
-  | "rules"
-  | "doctor"
-  | "command"
-  | "purge"
-  | "backup"
-  | "loss"
-  | "up"
-  | "lab"
-  | "drill";
+  "component" | "rules" | "doctor" | "purge" | "backup" | "loss" | "up" | "lab" | "drill";
 
 /**
  * Loads `features/<key>/<name>.ts`.

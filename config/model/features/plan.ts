@@ -230,8 +230,6 @@ export interface Plan {
    * effect while its provider is off. List a provider in `needs` to require it, or to switch an implied one on.
    */
   readonly asks?: { readonly [Key in keyof Requests]?: readonly Requests[Key][] };
-  /** @deprecated Use `asks`, which has types. */
-  readonly requests?: Readonly<Record<string, readonly unknown[]>>;
   /** For `hybrid app password <key of the feature>`. */
   readonly firstLogin?: PlannedAccount;
   /** Warnings that `check` cannot give, because they depend on requests or on other sections. */

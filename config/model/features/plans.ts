@@ -6,7 +6,7 @@ import type { CoreSettings } from "../../sections/settings";
 import { type EnabledFeature, withSections } from "./enabled";
 import type { EnabledSection, Feature, Features } from "./feature";
 import type { FeatureRequest, Plan, PlannedFeature } from "./plan";
-import { relationsOf, withFormerRequests } from "./relations";
+import { relationsOf } from "./relations";
 
 const appExtensionsOf = (key: string, apps: readonly ResolvedApp[]) =>
   apps.flatMap(({ app, extensions }) =>
@@ -70,7 +70,7 @@ export function plansOf(
     { feature, own }: { readonly feature: Feature; readonly own: unknown },
     received: readonly FeatureRequest[] = [],
     others: readonly EnabledSection[] = sections,
-  ): Plan => withFormerRequests(feature.plan(own, core, received, others));
+  ): Plan => feature.plan(own, core, received, others);
   let drafts = sections.map((section) => ({
     ...section,
     received: [] as readonly FeatureRequest[],

@@ -12,10 +12,6 @@ function featureFolders(directory: string): readonly string[] {
     .map(({ name }) => name);
 }
 
-const takeProgram = textFix(
-  "move your own resources to custom/index.ts, and take the index.ts of this release, which calls hybridStack() (docs/operate/releases.md)",
-);
-
 /** The problem of a feature's section or secret in a program that has not passed the list of features. */
 export function unlistedFeature(
   key: string,
@@ -28,13 +24,8 @@ export function unlistedFeature(
   return {
     path: key,
     message: `belongs to the feature ${folder}, but the program does not load features`,
-    ...takeProgram,
+    ...textFix(
+      "remove it, or call hybridStack() in index.ts, and move your own resources to custom/index.ts (docs/pulumi/components.md#what-needs-a-stack-file)",
+    ),
   };
 }
-
-/** A program without the list is older than `dns.provider`, and would create no records. */
-export const unlistedDnsProvider: Problem = {
-  path: "dns.provider",
-  message: "expected a program that creates ProviderDns, got the index.ts of an earlier release",
-  ...takeProgram,
-};

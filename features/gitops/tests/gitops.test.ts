@@ -1,5 +1,6 @@
 import { createPrivateKey } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
+import { DerivedKeys } from "../../../components/keys/derivedKeys";
 import type { Plan } from "../../../config/model/features/plan";
 import { isKept } from "../../../config/model/features/planObjects";
 import { privateRoot } from "../../../tests/support/privateRoot";
@@ -201,7 +202,9 @@ describe("the credentials", () => {
       (opts) => {
         const parent = new pulumi.ComponentResource("test:index:Parent", "x", {}, opts);
         const secrets = { gitopsToken: pulumi.secret("t0ken\n") };
-        const context = { name: "x", own: section(input), settings: core, secrets };
+        const seed = pulumi.secret("seed");
+        const keys = new DerivedKeys(seed);
+        const context = { name: "x", own: section(input), settings: core, secrets, seed, keys };
         ({ outputs } = component({ requests: [], ...context, opts: { parent, dependsOn: [] } }));
       },
       { outputs: ({ type }) => (type.startsWith("random:") ? { base64: seed } : {}) },

@@ -1,4 +1,4 @@
-import { declareApp } from "../../../components/apps/fromTypeScript";
+import { declareInCode } from "../../../components/apps/fromTypeScript";
 import { objectsAt, textAt } from "../../../config/base/json";
 import { storedSecretKeys } from "../../../config/model/apps/storedSecrets";
 import { packViolations } from "../../../tests/features/packViolations";
@@ -86,7 +86,7 @@ describe("the key login", () => {
 
   it("is refused in TypeScript, where it would protect nothing", () => {
     const app = { ...wiki, site: "home", login: "proxy" } as const;
-    expect(() => declareApp(app, settingsWith({ login: keycloak }))).toThrow(
+    expect(() => declareInCode(app, settingsWith({ login: keycloak }))).toThrow(
       "login: works only in the stack file",
     );
   });

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { Placement, SizeWithPeak } from "../../../catalog/chart";
+import type { Placement, ContainerSize } from "../../../catalog/chart";
 import { resourcesOf } from "../../../catalog/values";
 import type { PlannedObject, PlannedPods } from "../../../config/model/features/plan";
 import { containerSecurity } from "../../../config/base/kubernetes/containerSecurity";
@@ -22,7 +22,7 @@ import { appName } from "./targets";
 export interface Container {
   readonly name: string;
   readonly image: string;
-  readonly size: SizeWithPeak;
+  readonly size: ContainerSize;
   /** The first release of the feature lacks it, so a cluster without room for it gets only a warning. */
   readonly isAddedLater?: true;
   readonly args?: readonly string[];

@@ -106,7 +106,7 @@ export const recorded: Drill<RealNodeStage> = {
       await context.step("deployment", async () => deploy(context, await withoutArchiving()));
     }
     await upload(`${recordedBy("0.3.0")}/bucket/postgres`, "recorded");
-    const args = ["--other-stack", "restore", "latest", "from=recorded", app];
+    const args = ["--other-stack", "restore", "latest", "--from=recorded", app];
     context.check("exit code", (await hybrid(context, "yes", ...args)).code, 0);
     const expected = readFileSync(`${recordedBy("0.3.0")}/database.txt`, "utf8");
     context.check("data, schema, owner and locale", await contentsOf(context), expected);

@@ -75,7 +75,7 @@ async function acrossVersions(context: Context): Promise<void> {
   };
   context.check("with the newest commit", await restored(), [0, "18|summer winter"]);
   await context.stage.kubectl(...inPrimary("photos-db", "dropdb", "app_photos"));
-  const former = await restored(`image=${formerImage.name}`);
+  const former = await restored(`--image=${formerImage.name}`);
   context.check("a dropped database, from the former version", former, [0, "18|summer"]);
 }
 
@@ -112,7 +112,7 @@ async function afterLoss(context: Context): Promise<void> {
   await becomesHealthy(context, "postgres", 3);
   await areApplied(context);
   context.check("an empty database", await wiki("SELECT to_regclass('writes') IS NULL"), "t");
-  const args = ["--other-stack", "restore", "latest", "from=postgres", "wiki", "chat-bot"];
+  const args = ["--other-stack", "restore", "latest", "--from=postgres", "wiki", "chat-bot"];
   context.check("exit code", (await hybrid(context, "yes", ...args)).code, 0);
   context.check("both databases", await state(), [String(Number(count)), "kept again"]);
   await backUp(context, "--other-stack");

@@ -1,5 +1,6 @@
 import { command } from "../../../cli/base/command/runMain";
-import { run } from "../../../cli/commands/feature/run";
+import { isCommand, parseCommandLine } from "../../../cli/base/command/parser";
+import { featureCommands } from "../../../cli/commands/feature/shortNames";
 import { extended } from "../../../cli/stack/context";
 import { contextOfKubeconfig } from "../../../drills/harness/commandContext";
 import { appBackups } from "../../../drills/grounds/daemons/volumes/bucket";
@@ -7,13 +8,25 @@ import { otherBackup, sectionsWith } from "../../../drills/grounds/realNode/post
 import { settingsOf } from "../../../drills/grounds/program";
 import { withPlainBucket } from "./plainBucket";
 
-/* `hybrid feature postgres` with the settings of the drill, which has no stack. */
+/* `hybrid postgres` with the settings of the drill, which has no stack. */
 
 const words = process.argv.slice(2).filter((one) => one !== "--other-stack");
 const backup = process.argv.includes("--other-stack") ? otherBackup : appBackups;
 
-command((interruption) => {
+command(async (interruption) => {
   const context = contextOfKubeconfig(process.env["KUBECONFIG"] ?? "", { interruption });
-  const input = { args: ["postgres", ...words], options: {}, run: withPlainBucket(context.run) };
-  return run(extended(context, { ...input, settings: settingsOf(sectionsWith({ backup })) }));
+  const { print } = context.terminal;
+  const table = featureCommands.map((one) => (isCommand(one) ? { ...one, stack: undefined } : one));
+  const parsed = parseCommandLine(table, ["postgres", ...words], {
+    version: "",
+    print,
+    printError: print,
+  });
+  if (typeof parsed === "string") throw new Error(`no command: postgres ${words.join(" ")}`);
+  const input = { args: parsed.args, options: parsed.options as never };
+  const ofDrill = {
+    run: withPlainBucket(context.run),
+    settings: settingsOf(sectionsWith({ backup })),
+  };
+  return (await parsed.definition.load()).run(extended(context, { ...input, ...ofDrill }));
 });

@@ -33,10 +33,9 @@ async function add(
   words: string,
   outputs: JsonObject = deployed,
   isTerminal = false,
-  name = "device",
 ): Promise<string> {
   const state = stateText([{ urn: "urn", type: "pulumi:pulumi:Stack", outputs }]);
-  const { code, stdout, stderr } = await runHybrid(`${name} add ${words}`, {
+  const { code, stdout, stderr } = await runHybrid(`device add ${words}`, {
     directory,
     programs: { pulumi: () => ({ stdout: state }) },
     ...(isTerminal && { answers: [] }),
@@ -106,7 +105,7 @@ it.each([
 ])("adds devices to the section %j, and keeps comments and line ends", async (section) => {
   write(section, "\r\n");
   await add("no --role user");
-  await add("b role=admin", deployed, false, "feature remoteAccess");
+  await add("b --role admin");
   expect(ownOf(settingsNow()).devices).toMatchObject([
     { name: "no", address: "10.213.0.2" },
     { name: "b", address: "10.213.0.3" },

@@ -19,6 +19,7 @@ import { listenerHostnames } from "../../../config/model/apps/apps";
 import { root } from "../../../config/base/root";
 import type { Settings } from "../../../config/sections/settings";
 import { validate } from "../../../config/validate";
+import { backupServerFor } from "../../../tests/support/backupServer";
 import { recordGraph } from "../../../tests/support/programGraph";
 import fc from "../../../tests/support/properties";
 import { record } from "../../../tests/support/record";
@@ -138,10 +139,12 @@ async function rejectionsOfApps(settings: Settings): Promise<readonly string[]> 
   const args = {
     settings,
     configSecrets: new Proxy({}, { get: () => secret }),
-    backupSecrets: { password: secret, backupAccessKeyId: secret, backupSecretKey: secret },
   };
   const resources = await record(
-    (opts) => settings.apps.map((app) => new App(app.name, { ...args, app }, opts)),
+    (opts) => {
+      const backupServer = backupServerFor(settings, opts);
+      return settings.apps.map((app) => new App(app.name, { ...args, backupServer, app }, opts));
+    },
     { outputs: ({ type }) => (type.startsWith("random:") ? { result: "random" } : {}) },
   );
   const gateway = {

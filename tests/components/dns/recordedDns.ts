@@ -4,7 +4,7 @@ import { GaleraDns } from "../../../components/galeraDns";
 import { DerivedKeys } from "../../../components/keys/derivedKeys";
 import { type Recorded, record } from "../../support/record";
 import { type Overrides, type SettingsInput, settings } from "../../support/settings";
-import { Earlier } from "../platform/recordings";
+import { standInCluster } from "../standInCluster";
 
 /** Credentials whose values all contain "confidential", so a test can search for them. */
 export const credentials = (apiKey = "confidential-api-key"): DnsCredentials => ({
@@ -22,25 +22,18 @@ export function recordDns(
 ): Promise<Recorded[]> {
   const stack = settings(overrides);
   const vps = ["192.0.2.1", "192.0.2.2", "192.0.2.3"];
-  return record(
-    (opts) =>
-      new GaleraDns(
-        "dns",
-        {
-          settings: stack,
-          credentials: credentials(apiKey),
-          ...(stack.dns.backup !== undefined && {
-            backupKeys: {
-              backupAccessKeyId: pulumi.secret("confidential-id"),
-              backupSecretKey: pulumi.secret("confidential-key"),
-            },
-          }),
-          nodes: stack.nodes.map(({ name }, index) => ({ name, address: vps[index] ?? "" })),
-          dependsOn: [new Earlier(opts)],
-        },
-        opts,
-      ),
-  );
+  const nodes = stack.nodes.map(({ name }, index) => ({
+    name,
+    address: pulumi.output(vps[index] ?? ""),
+  }));
+  return record((opts) => {
+    const secrets = { backupSecretKey: "confidential-key" };
+    const cluster = standInCluster(
+      { settings: stack, auth: credentials(apiKey), nodes, secrets },
+      opts,
+    );
+    return new GaleraDns("dns", { cluster }, opts);
+  });
 }
 
 /** A value with all secrets unwrapped. */

@@ -42,7 +42,3 @@ test.each([
   const decrypt = ["--decrypt", "--identity", "-", path.join(directory, file)];
   expect((await run("age", decrypt, { input: identity })).stdout).toBe("objects");
 });
-
-test("an index.ts that passes no keys gets the fix", async () => {
-  await expect(recordWithBackup(snapshotSettings)).rejects.toThrow("add 'keys: auth.keys'");
-});

@@ -2,9 +2,10 @@ import * as pulumi from "@pulumi/pulumi";
 import { EtcdSnapshots } from "../../../components/services/etcdSnapshots";
 import { DerivedKeys } from "../../../components/keys/derivedKeys";
 import { withBackupSettings } from "../../../config/model/backups/destination";
+import type { Settings } from "../../../config/sections/settings";
 import { type Recorded, record } from "../../support/record";
 import { settings, type SettingsInput } from "../../support/settings";
-import { Earlier } from "../platform/recordings";
+import { standInCluster } from "../standInCluster";
 
 export const recipients = [`age1${"q".repeat(58)}`, `age1${"p".repeat(58)}`] as const;
 
@@ -14,37 +15,19 @@ export const snapshotSettings = {
   recipients: [...recipients],
 };
 
+const recordWith = (stack: Settings, seed: string): Promise<Recorded[]> =>
+  record((opts) => {
+    const auth = { keys: new DerivedKeys(pulumi.secret(seed)) };
+    const cluster = standInCluster({ settings: stack, auth }, opts);
+    return new EtcdSnapshots("etcd", { cluster }, opts);
+  });
+
 /** Resources of EtcdSnapshots. All secret values contain "confidential". */
 export const recordSnapshots = (snapshots?: typeof snapshotSettings): Promise<Recorded[]> =>
-  record(
-    (opts) =>
-      new EtcdSnapshots(
-        "etcd",
-        {
-          settings: settings(snapshots && { cluster: { etcd: { snapshots } } }),
-          ...(snapshots && {
-            backupKeys: {
-              backupAccessKeyId: pulumi.secret("confidential-id"),
-              backupSecretKey: pulumi.secret("confidential-secret"),
-            },
-          }),
-          dependsOn: [new Earlier(opts)],
-        },
-        opts,
-      ),
-  );
+  recordWith(settings(snapshots && { cluster: { etcd: { snapshots } } }), "confidential-seed");
 
-/** The same with `hybrid:backup`. Without a seed, as an `index.ts` of 0.2.0 creates it. */
+/** The same with `hybrid:backup`. */
 export const recordWithBackup = (
   backup: NonNullable<SettingsInput["backup"]>,
-  seed?: string,
-): Promise<Recorded[]> =>
-  record((opts) => {
-    const key = pulumi.secret("confidential");
-    const args = {
-      settings: withBackupSettings(settings({ backup })),
-      backupKeys: { backupAccessKeyId: key, backupSecretKey: key },
-      keys: seed === undefined ? undefined : new DerivedKeys(pulumi.secret(seed)),
-    };
-    return new EtcdSnapshots("etcd", args, opts);
-  });
+  seed: string,
+): Promise<Recorded[]> => recordWith(withBackupSettings(settings({ backup })), seed);

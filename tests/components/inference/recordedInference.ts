@@ -1,7 +1,8 @@
 import { GpuInference } from "../../../components/gpuInference";
+import type { Vault } from "../../../components/vault";
 import { type Recorded, record } from "../../support/record";
 import { type Overrides, type SettingsInput, settings } from "../../support/settings";
-import { Earlier } from "../platform/recordings";
+import { standInCluster } from "../standInCluster";
 
 export type InferenceInput = Overrides<NonNullable<SettingsInput["inference"]>>;
 
@@ -14,8 +15,9 @@ export const models = [
 /** Resources of GpuInference for the prod stack with the given overrides. */
 export function recordInference(inference: InferenceInput = {}): Promise<Recorded[]> {
   const stack = settings({ inference: { hostname, models, ...inference } });
-  return record(
-    (opts) =>
-      new GpuInference("ai", { settings: stack, hostname, dependsOn: [new Earlier(opts)] }, opts),
-  );
+  const vault = { ready: [] } as unknown as Vault;
+  return record((opts) => {
+    const cluster = standInCluster({ settings: stack }, opts);
+    return new GpuInference("ai", { cluster, vault }, opts);
+  });
 }

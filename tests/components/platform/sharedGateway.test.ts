@@ -29,9 +29,11 @@ const build = (
     const certificates = { environment, email: "admin@example.org" };
     const zones = hasDns ? settings().dns.zones : [];
     sharedGateway("network", {
-      settings: { gateway: { hostnames }, certificates, dns: { ...settings().dns, zones } },
-      network,
-      nodes,
+      cluster: {
+        settings: { gateway: { hostnames }, certificates, dns: { ...settings().dns, zones } },
+        network,
+        nodes,
+      },
       dependsOn: dns === undefined ? [] : [dns],
     });
   });

@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Vault } from "../../../components/vault";
 import type { VaultSecretKey } from "../../../config/base/secrets/coreSecrets";
-import { requiredSecrets } from "../../../config/model/cluster/neededSecrets";
+import { machineSecrets } from "../../support/machineSecrets";
 import { type Recorded, record } from "../../support/record";
 import { type Overrides, type SettingsInput, settings } from "../../support/settings";
-import { Earlier } from "../platform/recordings";
+import { standInCluster } from "../standInCluster";
 
 export type VaultInput = Overrides<NonNullable<SettingsInput["vault"]>>;
 
@@ -18,37 +18,18 @@ export function recordVault(
   secretValues: Readonly<Partial<Record<VaultSecretKey, string | undefined>>> = {},
 ): Promise<Recorded[]> {
   const stack = settings({ vault });
-  const required = requiredSecrets(stack);
-  const { unseal } = stack.vault;
-  const keys = unseal.keyNumber;
-  return record(
-    (opts) =>
-      new Vault(
-        "vault",
-        {
-          settings: stack,
-          auth: {
-            unsealKeys: Array.from({ length: keys }, (_, index) =>
-              pulumi.secret(`confidential-key-${String(index + 1)}`),
-            ),
-            sealingCertificate: pulumi.secret("confidential-certificate"),
-            sealingPrivateKey: pulumi.secret("confidential-private-key"),
-          },
-          secrets: Object.fromEntries(
-            required.vault.map((key) => [
-              key,
-              pulumi.secret(secretValues[key] ?? `confidential-${key}`),
-            ]),
-          ),
-          ...(required.backup && {
-            backupKeys: {
-              backupAccessKeyId: pulumi.secret("confidential-id"),
-              backupSecretKey: pulumi.secret("confidential-secret"),
-            },
-          }),
-          dependsOn: [new Earlier(opts)],
-        },
-        opts,
-      ),
-  );
+  const unsealKey = (number: number): pulumi.Output<string> =>
+    pulumi.secret(`confidential-key-${String(number)}`);
+  return record((opts) => {
+    const later = { length: stack.vault.unseal.keyNumber - 1 };
+    const auth = {
+      unsealKeys: [unsealKey(1), ...Array.from(later, (_, index) => unsealKey(index + 2))] as const,
+      sealingCertificate: pulumi.secret("confidential-certificate"),
+      sealingPrivateKey: pulumi.secret("confidential-private-key"),
+      hasSealingKey: true,
+      machineSecrets: pulumi.secret(machineSecrets()),
+    };
+    const cluster = standInCluster({ settings: stack, auth, secrets: secretValues }, opts);
+    return new Vault("vault", { cluster }, opts);
+  });
 }

@@ -1,4 +1,3 @@
-/* oxlint-disable typescript/no-deprecated -- made-up features have no typed requests */
 import { z } from "zod";
 import { bucket, type BucketSettings } from "../../../config/sections/bucket";
 import type { Feature, FeatureRequest } from "../../../config/model/features/feature";
@@ -11,7 +10,7 @@ const provider = (requests: Readonly<Record<string, readonly string[]>>): Featur
     {},
     {
       plan: (_own, _core, received: readonly FeatureRequest<string>[]) => ({
-        requests,
+        asks: requests,
         summary: received.map(({ from, content }) => `${from}: ${content}`),
       }),
     },
@@ -55,7 +54,7 @@ describe("requests between features", () => {
       {},
       {
         plan: (_own, _core, received) => ({
-          requests: { [key]: received.map(({ from }) => `for ${from}`) },
+          asks: { [key]: received.map(({ from }) => `for ${from}`) },
         }),
       },
     );
