@@ -9,7 +9,7 @@ import { withBackupUser } from "../../config/model/backups/databaseServers";
 import type { BucketSettings } from "../../config/sections/bucket";
 import { withoutEmptyValues } from "../../config/base/kubernetes/emptyValues";
 import type { App } from "../../config/model/apps/apps";
-import { clientPolicy, clientVariables } from "../backup/client";
+import { clientVariables } from "../backup/client";
 import { backupLabel } from "../backup/names";
 import { snapshotJob } from "../uploads/snapshotJob";
 import { unprivileged } from "../workloads/unprivileged";

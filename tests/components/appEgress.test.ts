@@ -1,4 +1,4 @@
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { App } from "../../components/app";
 import { guardApps } from "../../components/apps/guard";
 import { inferenceLabels, inferenceNamespace, proxyPort } from "../../components/inference/names";

@@ -25,6 +25,11 @@ const callResults: Readonly<Record<string, Record<string, unknown>>> = {
   "hcloud:index/getImage:getImage": { id: 4_711 },
 };
 
+// These programs have only a cluster, so each warns of the sections of the other components.
+beforeAll(() => {
+  jest.spyOn(console, "warn").mockImplementation(() => undefined);
+});
+
 interface Built {
   readonly resources: readonly Recorded[];
   readonly calls: readonly pulumi.runtime.MockCallArgs[];
@@ -503,7 +508,8 @@ describe("the boot image of a VPS", () => {
     const { inputs, opts } = await image(stack);
     expect(inputs["iso"]).toBe(iso);
     expect(opts.ignoreChanges).toEqual(ignored);
-    expect(warn.mock.calls.map(([message]) => message)).toEqual(
+    const messages = warn.mock.calls.map(([message]) => message);
+    expect(messages.filter((message) => !message.includes("the program creates no"))).toEqual(
       attached ? [expect.stringContaining("hybrid:sites.vps.image.attached false")] : [],
     );
     warn.mockRestore();
