@@ -47,7 +47,7 @@ export const projectFiles: Readonly<Record<string, string>> = {
     '{ "name": "hybrid-cluster-policies", "version": "1.0.0", "private": true, "main": "start.js" }',
   ),
   "policies/start.js": lines('require("hybrid/policies");'),
-  // `hybrid plan-guard --overrides plan-guard.yaml` fails without this file.
+  // The manual passes this file to `--overrides` of the plan guard, which fails without it.
   "plan-guard.yaml": lines(
     "# Accepted violations of the plan guard. A refused plan prints the entries to add.",
     "# See node_modules/hybrid/docs/pulumi/plan-guard.md.",
