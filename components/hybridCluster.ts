@@ -154,10 +154,10 @@ export class HybridCluster extends pulumi.ComponentResource {
 /** Checks the engine, and starts what all clusters of a run share. */
 function prepareRun(): void {
   orRefuse(requireCheckpoints);
-  orRefuse(requireMigratedState);
   // An inline program of the Automation API imports this file before its stack exists.
   transformKubernetesResources();
   guardDeletions();
+  orRefuse(requireMigratedState);
   warnOfOldEngine();
 }
 

@@ -9,7 +9,7 @@ import { warn } from "../../config/problems/wording";
 import { replacedNode } from "../../config/base/pulumi/replaceRun";
 import { deployedResources } from "../../config/base/pulumi/stackState";
 import { providerComponents } from "../kubernetes/unregisteredObjects";
-import { unreadableStateErrors } from "../run/migration";
+import { stopsForMigration, unreadableStateErrors } from "../run/migration";
 import { driverRemovalErrors } from "./csiDriver";
 import { hasInternals, watchDeclarations } from "./declarations";
 import { detailsOf } from "./details";
@@ -43,7 +43,9 @@ async function runUnguarded(): Promise<void> {
 }
 
 function startGuard(monitor: Monitor): void {
-  let [isRefused, hasEngineStopped, hasEnded] = [false, false, false];
+  // This also holds back what the owner has declared before the cluster.
+  let isRefused = stopsForMigration();
+  let [hasEngineStopped, hasEnded] = [false, false];
   let next: Promise<void> | undefined;
   const undecided = new Set<string>();
   const declared = watchDeclarations(undecided, () => checkRenames().then(() => !isRefused));

@@ -3,7 +3,7 @@ import { isInline } from "../../config/base/pulumi/run";
 import { RunError } from "../../config/base/pulumi/runError";
 import { exportedResources } from "../../config/base/pulumi/stackState";
 import { warn } from "../../config/problems/wording";
-import type { StoredResource } from "../../migrations/step";
+import type { MigrationStep, StoredResource } from "../../migrations/step";
 import { dueChanges, dueSteps, migratesVariable, titlesOf } from "../../migrations/steps";
 
 /* The engine holds the lock of the stack while the program runs, so only a command can migrate the state. */
@@ -18,31 +18,27 @@ function migrateCommand(): string {
   return `hybrid state migrate --stack ${prefix}${pulumi.getStack()}`;
 }
 
-/** Undefined for a state that is current or unreadable. */
-function dueProblem(): string | undefined {
-  const due = dueSteps((exportedResources() ?? []) as unknown as readonly StoredResource[]);
-  if (due.length === 0) return undefined;
-  return `${pulumi.getStack()}: the state must be migrated, to ${titlesOf(due)}`;
-}
+const dueNow = (): readonly MigrationStep[] =>
+  dueSteps((exportedResources() ?? []) as unknown as readonly StoredResource[]);
 
-/**
- * An unreadable state is left to `unreadableStateErrors`.
- *
- * @throws RunError in an update of a state that a step would change
- */
+const dueProblem = (): string =>
+  `${pulumi.getStack()}: the state must be migrated, to ${titlesOf(dueNow())}`;
+
+/** Whether this is an update of a state that a step would change. An unreadable one is left to `unreadableStateErrors`. */
+export const stopsForMigration = (): boolean =>
+  !pulumi.runtime.isDryRun() && !isLeftToCommand() && dueNow().length > 0;
+
+/** @throws RunError if the run `stopsForMigration` */
 export function requireMigratedState(): void {
-  if (pulumi.runtime.isDryRun() || isLeftToCommand()) return;
-  const problem = dueProblem();
-  if (problem !== undefined)
-    throw new RunError(`${problem}. Nothing was changed. Fix: ${migrateCommand()}`);
+  if (stopsForMigration())
+    throw new RunError(`${dueProblem()}. Nothing was changed. Fix: ${migrateCommand()}`);
 }
 
 /** For a preview that has exported the state, because the program lacks a resource. Only then can the plan differ. */
 export function warnOfDueSteps(): void {
-  const problem = isLeftToCommand() ? undefined : dueProblem();
-  if (problem === undefined) return;
+  if (isLeftToCommand() || dueNow().length === 0) return;
   void warn(
-    `${problem}. Until then, Pulumi can plan the deletion of what stays, and 'pulumi up' stops. Fix: ${migrateCommand()}`,
+    `${dueProblem()}. Until then, Pulumi can plan the deletion of what stays, and 'pulumi up' stops. Fix: ${migrateCommand()}`,
   );
 }
 

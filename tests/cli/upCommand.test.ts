@@ -4,6 +4,7 @@ import type { RunOptions } from "../../config/base/processes";
 import { factsVariable, type RunFact } from "../../config/base/pulumi/runFacts";
 import type { StateResource } from "../../config/base/pulumi/state";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { migratesVariable } from "../../migrations/steps";
 import { exampleText } from "../support/examples";
 import { closeFakes, FakeCluster, fakeProject } from "../support/fakeCluster";
 import { stateText } from "../support/fakePulumi";
@@ -87,7 +88,11 @@ async function up(
     if (args[0] === "config") return { stdout: JSON.stringify(secrets) };
     if (args[0] === "whoami") return { stdout: '{"url": "https://api.pulumi.com"}' };
     if (args[1] === "ls") return { stdout: "[]" };
-    if (args[0] === "up") return { code: 255, stderr: "error: the update has started" };
+    if (args[0] === "up")
+      return {
+        code: 255,
+        stderr: `error: the update has started, with the migration ${options.env?.[migratesVariable]}`,
+      };
     if (args[0] !== "preview") return { stdout: stateText(resources) };
     preview(args, options, engine);
     if (engine.changesState) resources = [...deployed, ...deployed];
@@ -125,6 +130,31 @@ it("exports the state once before its question, also for an application that dep
   expect(started(result, "stack")).toEqual([expect.stringMatching(/export .*--show-secrets/)]);
   // The result screen names the missing bucket.
   expect(result.stdout).not.toMatch(/warning: (copies|app-backups)/);
+});
+
+it("announces a migration of the state, and runs it between a yes and the deployment", async () => {
+  const type = "kubernetes:core/v1:Namespace";
+  const state = [
+    ...deployed,
+    { urn: `urn:pulumi:main::hybrid::${resourceType.app}$${type}::a`, type },
+  ];
+  const changing = ({ calls }: CommandResult): readonly string[] =>
+    calls.flatMap((call) => /^pulumi (stack import|up) /.exec(call)?.[1] ?? []);
+  const declined = await up({ state });
+  expect(declined.stdout).toMatch(/The state is first migrated, to keep.*\[yes\/no\]/s);
+  expect(changing(declined)).toEqual([]);
+  expect(changing(await up({ state, answer: "yes" }))).toEqual(["stack import", "up"]);
+});
+
+it("starts no Pulumi for the migration of a current state, and spares the program its export", async () => {
+  const { calls, stderr, stdout } = await up({ answer: "yes" });
+  const untilUp = calls.slice(
+    0,
+    calls.findIndex((call) => call.startsWith("pulumi up ")),
+  );
+  // Before the question, and to compare after it.
+  expect(untilUp.filter((call) => call.startsWith("pulumi stack "))).toHaveLength(2);
+  expect(stdout + stderr).toContain("the update has started, with the migration true");
 });
 
 it("skips the check of the guests' IDs together with that of Proxmox", async () => {

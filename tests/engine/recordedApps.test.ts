@@ -105,11 +105,10 @@ describe("applications that 3ec78f5 deployed", () => {
       ({ op, urn }) => op === "create" && /App\$.*:Deployment::/.test(urn),
     );
     expect(created).toHaveLength(apps.length + 1);
-    // The state does not retain the namespace of `www`, which can have claims.
-    const namespaces = steps.filter(({ type }) => type.endsWith(":Namespace"));
-    expect(namespaces.filter(({ op }) => op === "delete")).toEqual([]);
-    expect(namespaces.filter(({ old }) => old?.urn.endsWith("-app-www"))).toMatchObject([
-      { new: { retainOnDelete: true } },
+    // The recorded state does not retain the namespace of `www`, which can have claims.
+    const removed = steps.filter(({ type, op }) => type.endsWith(":Namespace") && op === "delete");
+    expect(removed.map(({ old }) => old)).toMatchObject([
+      { urn: expect.stringMatching(/-app-www$/) as string, retainOnDelete: true },
     ]);
     // The recorded servers have loopback addresses.
     const violated = new Set(stdout.match(/(?<=\[mandatory\] \[.*\] +)[\w-]+/g));

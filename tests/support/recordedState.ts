@@ -2,11 +2,12 @@ import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from "node
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { provideSnapshot } from "../../cli/commands/preview/simulatedSnapshot";
+import { dueChanges } from "../../migrations/steps";
 import { isProperties, type Properties, type Value } from "../../simulation/plugins/values";
 import { EngineProject, type Finished, root } from "./engine";
 
 /*
- * Previews the current program against the states in `tests/compatibility`, which earlier commits deployed.
+ * Previews the current program against the migrated states in `tests/compatibility`, which earlier commits deployed.
  */
 
 const directory = path.join(root, "tests", "compatibility");
@@ -45,7 +46,11 @@ export interface Step {
   readonly op: string;
   readonly urn: string;
   readonly type: string;
-  readonly old: { readonly urn: string; readonly inputs: Properties } | null;
+  readonly old: {
+    readonly urn: string;
+    readonly retainOnDelete?: boolean;
+    readonly inputs: Properties;
+  } | null;
   readonly new: {
     readonly protect?: boolean;
     readonly inputs: Properties;
@@ -135,9 +140,11 @@ async function previewIn(
   try {
     const state = JSON.parse(recordedText(release, "state.json")) as RecordedState;
     const { resources } = state.deployment;
+    const migrated = dueChanges(resources);
     // Remove all protections: the engine would stop at the first protected resource that it must delete.
     const unprotected = resources.map((resource) => ({
       ...resource,
+      ...migrated.get(resource.urn),
       protect: false,
       ...(resource.urn.includes("::pulumi:pulumi:Stack::") && {
         outputs: { ...resource.outputs, ...moreOutputs },

@@ -84,10 +84,11 @@ async function removal({ context, owner, setApps }: Home): Promise<void> {
   context.measure("its question", `\n${/Plan guard[^]*\[yes\/no\]/.exec(end.output)?.[0] ?? ""}`);
   checkEnd(context, end, 0, "volumes data (1 GiB); its database", "hybrid app purge wiki");
   checkEnd(context, end, 0, "hybrid app purge notes", "expired after 2020-", `${stack}: deployed`);
+  checkEnd(context, end, 0, "The state is first migrated", "is saved in keys/migrated/");
   context.check("questions", end.output.match(/\? \[yes\/no\]/g)?.length, 1);
   context.check("it names both", /Remove (wiki, notes|notes, wiki), and/.test(end.output), true);
   context.check("all data stays", await disks(owner), allDisks);
-  checkEnd(context, await owner.hybrid(up(true)), 0, "Plan guard: accepted");
+  checkEnd(context, await owner.hybrid(up(true)), 0, `${stack}: no changes`);
   context.check("also after the next run", await disks(owner), allDisks);
 }
 
