@@ -56,7 +56,8 @@ it("'hybrid restore' migrates before it deploys", async () => {
   const first = homeNode({ name: "cp", role: "controlplane", address: "10.2.1.1", vmId: 2_101 });
   const fake = withDueStep(await FakeNodes.start({ sites, gateway: undefined }, [first, worker]));
   const lists = { volumes: [], stores: [], waiting: [], namespaces: [], claims: [], databases: [] };
-  const recovery = { ...lists, id: "1", isNewCluster: false, adopted: [], withoutBackup: [] };
+  const more = { adopted: [], leftOut: [], withSurvivors: [], optedIn: [], withoutBackup: [] };
+  const recovery = { ...lists, ...more, id: "1", isNewCluster: false };
   const journal = { recovery, isNewCluster: false, lostNodes: [], lostResources: [] };
   writeJournal({ directory: fake.directory, stack: "main" }, journal);
   const env = { PULUMI_BACKEND_URL: `file://${fake.directory}` };

@@ -20,8 +20,9 @@ import {
 import type { Archive } from "./archive";
 import { isAuthentic } from "./authentication";
 import { stackSettings } from "./destinations";
-import { withRunningRelease } from "./earlierRelease";
+import { withRunningRelease } from "./runningRelease";
 import { readIdentities } from "./encryption";
+import { withoutEdited } from "./requiredEdits";
 import { restoreNpmrc } from "./restoreNpmrc";
 import { filesToWrite, isProjectFile } from "./restoreProject";
 import { readBackup, selectStateBackup } from "./selectBackup";
@@ -109,7 +110,7 @@ export function writeFetchedProject(
 ): void {
   const [{ directory }, log] = [place, place.terminal.print];
   const saved = filesToWrite(withRunningRelease(place, archive));
-  const wanted = saved.filter(({ name }) => name !== npmrcName);
+  const wanted = withoutEdited(place, saved).filter(({ name }) => name !== npmrcName);
   const exists = (name: string): boolean => existsSync(path.join(directory, name));
   const isNew = !wanted.some(({ name }) => isProjectFile(name) && exists(name));
   const differing = wanted

@@ -13,6 +13,7 @@ import { useStoredPassphrase } from "../../stack/passphrase";
 import { isAuthentic, passphrasesOf } from "./authentication";
 import { type Destinations, destinationsOf, remoteDestinations } from "./destinations";
 import { removeStaleLocks } from "./locks";
+import { requireCurrentImports } from "./requiredEdits";
 import { replaceProject, saveReplaced } from "./restoreProject";
 import {
   type BackupChoice,
@@ -141,6 +142,7 @@ export async function restoreState(
   if (overwrites || withProject) saveReplaced(context, currentText, archive);
   // Before the state, which stays outdated until both are restored.
   const written = withProject ? replaceProject(context, archive) : [];
+  requireCurrentImports(directory);
   restoreStackFile(archive, context);
   // The stack file can be new here, and its salt selects the passphrase.
   useStoredPassphrase(stack, directory);

@@ -13,8 +13,9 @@ import { stackFileOf } from "../../stack/project/pulumiFiles";
 import { firstNames } from "../../stack/texts";
 import type { Archive } from "./archive";
 import { stackFiles } from "./backUp";
-import { withRunningRelease } from "./earlierRelease";
+import { withRunningRelease } from "./runningRelease";
 import { projectContent } from "./projectContent";
+import { withoutEdited } from "./requiredEdits";
 import { restoreNpmrc } from "./restoreNpmrc";
 import { localRemote } from "./settings";
 
@@ -83,7 +84,7 @@ export function replaceProject(
     rmSync(path.join(directory, name));
     terminal.print(`${name}: removed`);
   }
-  const changed = wanted.filter(
+  const changed = withoutEdited({ directory, terminal }, wanted).filter(
     ({ name, bytes }) => name !== npmrcName && !tryRead(path.join(directory, name))?.equals(bytes),
   );
   for (const { name, bytes, mode } of changed) {

@@ -5,7 +5,7 @@ import { program } from "../../../config/base/root";
 import { stackNames } from "../../../config/base/pulumi/stackNames";
 import { readSheet } from "../../backups/sheet/readSheet";
 import { sheetFile } from "../../backups/sheet/sheet";
-import { isOfEarlierRelease } from "../../backups/state/earlierRelease";
+import { isOlderThanRunning } from "../../backups/state/runningRelease";
 import {
   fetchArchive,
   finishFetch,
@@ -102,7 +102,7 @@ export async function ensureProject(
   const { content } = archive;
   const hasNewPackages = content?.hybrid.isClone === false && "package-lock.json" in content.files;
   const { version, source, isClone } = hybridSource(directory);
-  if (hasNewPackages && isOfEarlierRelease(archive) && source === "" && !isClone) {
+  if (hasNewPackages && isOlderThanRunning(archive) && source === "" && !isClone) {
     throw new UsageError(
       `package.json: lacks hybrid, so the backup would install ${content.hybrid.version} in place of ${version}. Nothing was changed`,
       "install the release that you want into this folder (docs/operate/releases.md#the-package), and run its command",

@@ -4,6 +4,7 @@ import { messageOf } from "../../../config/base/messageOf";
 import { stackNames } from "../../../config/base/pulumi/stackNames";
 import { readJournal, type RestoreJournal, writeJournal } from "../../backups/loss/journal";
 import { RestoreRecord, steps } from "../../backups/loss/record";
+import { requireCurrentImports } from "../../backups/state/requiredEdits";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { findProject } from "../../deploy/interview/project";
 import { printStatus } from "../../health/status/printStatus";
@@ -122,6 +123,7 @@ export async function run(typed: RestoreInvocation): Promise<number> {
       `--into: expected another stack than the old one, got "${into}"`,
       "name the old one with --stack",
     );
+  requireCurrentImports(directory);
   await located.prepare({
     tools: ["pulumi", "gateway-api", "talosctl", "kubectl", "helm", "rclone"],
     plugins: true,

@@ -31,7 +31,7 @@ export const authentik = {
   repository: "https://charts.goauthentik.io",
   version: "2026.8.0",
   timeoutSeconds: 900,
-  // An earlier release does not start on a migrated database.
+  // An older Authentik does not start on a migrated database.
   atomic: false,
   isRestricted: true,
   images: ["global.image"],

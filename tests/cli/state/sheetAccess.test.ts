@@ -39,12 +39,14 @@ async function upload(
   more = {},
   signer = cipher,
   npmrc?: string,
+  code?: string,
 ): Promise<void> {
   const name = { project: "hybrid", stack: "prod", time: new Date(1e12 + objects.size) };
   const provider = { type: "passphrase", state: { salt: cipher.encryptionSalt } };
   const resources = [{ urn: "urn:pulumi:prod::hybrid::a:b:C::one", type: "a:b:C" }];
   const files = {
     ...(npmrc !== undefined && { ".npmrc": { base64: btoa(npmrc), isExecutable: false } }),
+    ...(code !== undefined && { "custom/index.ts": { base64: btoa(code), isExecutable: false } }),
     "package-lock.json": { base64: "", isExecutable: false },
   };
   const written = writeArchive({
@@ -142,6 +144,39 @@ describe("a sheet whose key the bucket refuses", () => {
       expect(await refused(error)).toContain(error);
     },
   );
+});
+
+describe("a project whose code imports a removed module", () => {
+  const file = (): string => path.join(directory, "custom", "index.ts");
+  const edit = 'import "hybrid";';
+
+  beforeEach(() =>
+    upload({ version: "0.4.0", isClone: true }, {}, cipher, undefined, 'import "hybrid/catalog";'),
+  );
+
+  it.each([
+    "restore --into absent",
+    "restore --into absent --replace",
+    "state restore --stack prod",
+    "state restore --stack prod --with-project",
+  ])("stops '%s' before the state, and the same command goes on with the edit", async (line) => {
+    if (line.startsWith("state")) await fetchWith({});
+    const first = await hybrid(line, formatSheet(printed));
+    expect(first.stderr).toContain('custom/index.ts: imports "hybrid/catalog", which is removed');
+    expect([first.code, imported]).toEqual([1, ""]);
+    writeFileSync(file(), edit);
+    const second = await hybrid(line, formatSheet(printed));
+    expect(imported === "" && second.output).toBe(false);
+    await fetchWith({});
+    expect(readFileSync(file(), "utf8")).toBe(edit);
+  });
+
+  it("overwrites a file that no restore has asked to edit", async () => {
+    await fetchWith({});
+    writeFileSync(file(), edit);
+    await hybrid("state fetch --replace", formatSheet(printed));
+    expect(readFileSync(file(), "utf8")).toContain("hybrid/catalog");
+  });
 });
 
 describe("a sheet with another access than the stack file", () => {

@@ -8,19 +8,19 @@ import { hybridSource, runningVersion } from "./hybridSource";
 
 type Project = Pick<Archive, "files" | "content">;
 
-export const isOfEarlierRelease = ({ content }: Project): boolean =>
+export const isOlderThanRunning = ({ content }: Project): boolean =>
   content !== undefined && isOlder(content.hybrid.version, runningVersion());
 
 const sectionOf = (manifest: Json | undefined): string | undefined =>
   ["dependencies", "devDependencies"].find((key) => textAt(manifest, key, "hybrid") !== "");
 
-/** An authenticated project with the release of this folder in place of an earlier one. Its own packages stay. */
+/** An authenticated project with the release of this folder in place of that of its backup, if that is older. Its own packages stay. */
 export function withRunningRelease(
   { directory, terminal }: Pick<StackContext, "directory" | "terminal">,
   project: Project,
 ): Project {
   const { content } = project;
-  if (content === undefined || !isOfEarlierRelease(project)) return project;
+  if (content === undefined || !isOlderThanRunning(project)) return project;
   const { "package.json": manifest, "package-lock.json": lock, ...files } = content.files;
   const [saved = {}, savedLock = {}] = [manifest, lock].map((file) =>
     objectAt(tryParseJson(Buffer.from(file?.base64 ?? "", "base64").toString())),
@@ -34,8 +34,8 @@ export function withRunningRelease(
   // The package files of a clone belong to its release.
   if (from === undefined || to === undefined) return { ...project, content: { ...content, files } };
   const dependency = { [to]: { hybrid: textAt(own, from, "hybrid") } };
-  // `npm install` resolves the conflicts, and removes what only the earlier release needs.
-  const { "node_modules/hybrid": _earlier, ...locked } = objectAt(savedLock, "packages");
+  // `npm install` resolves the conflicts, and removes what only the replaced release needs.
+  const { "node_modules/hybrid": _replaced, ...locked } = objectAt(savedLock, "packages");
   const packages = {
     ...locked,
     ...objectAt(tryReadJson(path.join(directory, "package-lock.json")), "packages"),

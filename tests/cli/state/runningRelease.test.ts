@@ -1,4 +1,4 @@
-import { withRunningRelease } from "../../../cli/backups/state/earlierRelease";
+import { withRunningRelease } from "../../../cli/backups/state/runningRelease";
 import { filesToWrite } from "../../../cli/backups/state/restoreProject";
 import type { Json } from "../../../config/base/json";
 import { root } from "../../../config/base/root";
