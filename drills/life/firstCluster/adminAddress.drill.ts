@@ -12,11 +12,17 @@ import type { DrillContext } from "../../harness/drill";
 import { leftovers } from "../../grounds/cluster/leftovers";
 import { prepareForLab, Owner, stack } from "../../harness/owner";
 import { startVendors } from "../../grounds/cluster/vendors";
-import { checkEnd } from "../../harness/hybrid";
+import { checkEnd, fails } from "../../harness/hybrid";
 
 /** None of them is contacted. A deployment refuses the domains and addresses of the documentation. */
 const domain = "admin-address.test";
-const [first, second, third] = ["5.6.7.8", "5.6.7.9", "5.6.7.10"];
+const [first, second, third, fourth, fifth] = [
+  "5.6.7.8",
+  "5.6.7.9",
+  "5.6.7.10",
+  "5.6.7.11",
+  "5.6.7.12",
+];
 
 const token = "AdminAddressDrill".padEnd(64, "0");
 const healthy = `Cluster ${stack}: healthy`;
@@ -79,6 +85,28 @@ async function editedByHand({ context, owner, moveTo, admitted }: Home): Promise
   context.measure("its output", `\n${end.output}`);
   checkEnd(context, end, 0, `${stack}: deployed`);
   context.check("the firewall", admitted(), [[`${third}/32`], [`${third}/32`]]);
+}
+
+/** The fix of a finding can need the cluster, so the refusal must not lock the owner out. */
+async function withFindings({ context, owner, moveTo, admitted }: Home): Promise<void> {
+  const dashboards = { enabled: true, namespace: "monitoring" };
+  const cases = [
+    [fourth, ["hybrid:helmValues"], { cilium: { dashboards } }, "overrides-fit-a-new-cluster"],
+    [fifth, ["hybrid:policy", "locations"], ["nowhere"], "servers-are-as-agreed"],
+  ] as const;
+  for (const [address, keys, value, finding] of cases) {
+    await moveTo(address);
+    owner.edit((file) => {
+      file.setIn(["config", "hybrid:network", "adminCidrs", 0], `${address}/32`);
+    });
+    const undo = owner.edit((file) => {
+      file.setIn(["config", ...keys], value);
+    });
+    checkEnd(context, await owner.hybrid(["up", "--yes"]), fails, finding);
+    const isAdmitted = admitted().map((networks) => networks.includes(`${address}/32`));
+    context.check("the firewall admits the address", isAdmitted, [true, true]);
+    undo();
+  }
 }
 
 async function destroyedAndCreated({ context, owner }: Home): Promise<void> {
@@ -171,6 +199,9 @@ async function run(context: DrillContext): Promise<void> {
     );
     await context.step("an address that the stack file has needs no terminal", () =>
       editedByHand(home),
+    );
+    await context.step("a finding stops the deployment, and not the new address", () =>
+      withFindings(home),
     );
     await context.step("the cluster is destroyed, and created again", () =>
       destroyedAndCreated(home),

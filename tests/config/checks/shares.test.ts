@@ -108,12 +108,9 @@ it.each([
   ]);
 });
 
-it("only warns of a database on a share that an earlier release accepted", () => {
-  const { settings, warnings } = validate(stack([postgres("db")], { shares: undefined }), features);
-  expect(settings).toBeDefined();
-  expect(warnings.map((one) => one.message)).toContainEqual(
-    expect.stringMatching(/without a database/),
-  );
+it("has a finding for a database on the default share", () => {
+  const { problems } = validate(stack([postgres("db")], { shares: undefined }), features);
+  expect(problems).toMatchObject([{ finding: { name: "databases-are-not-on-shares" } }]);
 });
 
 it("replaces a deployed volume only after the confirmation", () => {

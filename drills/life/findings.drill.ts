@@ -1,10 +1,10 @@
 import { globSync, readFileSync } from "node:fs";
 import type { ChildProcess } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import type { YAMLSeq } from "yaml";
+import { parse, type YAMLSeq } from "yaml";
 import { defaultVersions } from "../../catalog/images";
 import { parseSheet } from "../../cli/backups/sheet/sheet";
-import { textAt } from "../../config/base/json";
+import { type Json, textAt, valueAt } from "../../config/base/json";
 import { enginesOf } from "../../lab/supervisor/labProcesses";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { disableProtections } from "../../simulation/hetzner/protection";
@@ -27,7 +27,6 @@ import {
   type ChartServer,
   chartVersion,
   emptyChartCache,
-  folderOf,
   withChartServer,
 } from "../grounds/ownCode/charts";
 import { plainResource, resource, writeProgram } from "../grounds/ownCode/program";
@@ -40,9 +39,10 @@ import {
 } from "../grounds/ownCode/workloads";
 import { backupTools, type Declaration } from "../harness/declaration";
 import type { DrillContext } from "../harness/drill";
-import { checkEnd, requireEnd } from "../harness/hybrid";
+import { checkEnd, fails, requireEnd } from "../harness/hybrid";
 import { type Owner, stack, type Typed } from "../harness/owner";
-import { findingsIn, summaryFile, summaryOf } from "./summary";
+
+/* A finding stops a deployment, and never a repair: one of a check, and one of a rule of the policy pack. */
 
 interface Bench {
   readonly context: DrillContext;
@@ -57,21 +57,13 @@ const formerKubernetes = defaultVersions.kubernetes.replace(/\d+$/, "0");
 const atHome = { kind: "Deployment", replicas: 1, podSite: "home", volumeSite: "home" } as const;
 const login: Workload = { ...atHome, name: "login", container: containers.authentik, gib: 1 };
 const notes: Workload = { ...login, name: "notes", container: containers.unknown };
-/** Exceeds the default number, size and budget of Hetzner's volumes. */
-const archive: Workload = {
-  name: "archive",
-  kind: "StatefulSet",
-  replicas: 4,
-  container: containers.unknown,
-  podSite: "vps",
-  volumeSite: "vps",
-  gib: 10,
-};
+
+const [checkName, ruleName] = ["shares-are-nfs-exports", "critical-services-stay-on-vps"];
 
 const plain = (workload: Workload): readonly string[] =>
   objectsOf(workload).map((object) => plainResource(workload.name, object));
 
-const release = (workload: Workload, source: object = { chart: folderOf(chart) }): string =>
+const release = (workload: Workload, source: object): string =>
   resource("k8s.helm.v3.Release", workload.name, {
     ...source,
     name: workload.name,
@@ -79,34 +71,26 @@ const release = (workload: Workload, source: object = { chart: folderOf(chart) }
     values: valuesOf(workload),
   });
 
-/** The price table has no price for it. */
-const server = (name: string): string =>
-  resource(
-    "hcloud.Server",
-    name,
-    { name, serverType: "cpx51", location: "hil", image: "debian-12" },
-    "{ provider: providers.hetzner }",
-  );
-
 const harmless = (name: string): string =>
   resource("k8s.core.v1.ConfigMap", name, { metadata: { name, namespace: "default" } });
 
-interface Edit {
-  readonly login?: Workload;
-  readonly archive?: Workload;
-  readonly added?: readonly string[];
-}
-
-/** Without an edit, release 0.7.0 accepted this code. */
-function writeCode({ owner, charts }: Bench, edit: Edit = {}): void {
+/** The pack refuses the login at home. It has no objection to the chart, as long as it can download it. */
+function writeCode({ owner, charts }: Bench, ...added: readonly string[]): void {
   const repositoryOpts = { repo: `http://${charts.host}` };
   writeProgram(owner, [
-    ...plain(edit.login ?? login),
-    server("builder"),
-    release(edit.archive ?? archive),
+    ...plain(login),
     release(notes, { chart, version: chartVersion, repositoryOpts }),
-    ...(edit.added ?? []),
+    ...added,
   ]);
+}
+
+/** The check refuses the path. No application mounts the share, so nothing connects to its server. */
+function addSmbShare(owner: Owner): void {
+  owner.edit((file) => {
+    const address = String(file.getIn(["config", "hybrid:nodes", 1, "address"]));
+    const share = { server: address.replace(/\d+$/, "9"), path: "//nas/photos" };
+    file.setIn(["config", "hybrid:sharedStorage"], share);
+  });
 }
 
 function setKubernetes(owner: Owner, version: string): void {
@@ -115,9 +99,11 @@ function setKubernetes(owner: Owner, version: string): void {
   });
 }
 
-function makeMandatory(owner: Owner, ...rules: readonly string[]): void {
+function expireExemptions(owner: Owner): void {
   owner.edit((file) => {
-    for (const rule of rules) file.setIn(["config", "hybrid:policy", "rules", rule], "mandatory");
+    const at = ["config", "hybrid:policy", "exemptions"];
+    for (const index of (file.getIn(at) as YAMLSeq).items.keys())
+      file.setIn([...at, index, "expires"], "2020-01-31");
   });
 }
 
@@ -132,21 +118,17 @@ async function deployTwoNodes(estate: Estate, owner: Owner): Promise<void> {
   await deployFirst(estate, owner);
 }
 
-function plainUpdate({ owner, sheet }: Bench, options = ""): Promise<Typed> {
+function plainPulumi({ owner, sheet }: Bench, verb: string): Promise<Typed> {
   const { passphrase } = parseSheet(readFileSync(sheet, "utf8"));
-  const command = `pulumi up --stack ${stack} --yes --skip-preview ${options}`;
+  const command = `pulumi ${verb} --stack ${stack} --policy-pack policies`;
   return owner.shell(command, { PULUMI_CONFIG_PASSPHRASE: passphrase });
 }
 
-async function deployWithoutPack(bench: Bench): Promise<void> {
-  await addChart(bench.owner, chart, workloadTemplate);
-  writeCode(bench);
-  requireEnd(bench.context, await plainUpdate(bench), 0);
-  await checkPods(bench);
-}
+const configMapsOf = async (owner: Owner): Promise<readonly (string | undefined)[]> =>
+  (await liveObjects(owner, "ConfigMap")).map(({ metadata }) => metadata.name);
 
 function checkPods({ context, owner }: Bench): Promise<void> {
-  const expected = [login, notes, archive].map(({ name, replicas }) => [name, replicas]);
+  const expected = [login, notes].map(({ name, replicas }) => [name, replicas]);
   return context.eventually("running pods", expected, async () => {
     const apps = (await liveObjects(owner, "Pod"))
       .filter((pod) => textAt(pod, "status", "phase") === "Running")
@@ -155,61 +137,59 @@ function checkPods({ context, owner }: Bench): Promise<void> {
   });
 }
 
-/** Checks the exit code of a live preview, and that one section of its verdict has these findings. */
-async function checkPreview(
-  { context, owner }: Bench,
-  code: number,
-  expected: readonly RegExp[],
-): Promise<void> {
-  checkEnd(context, await owner.hybrid(["preview", "--live", "--summary", summaryFile]), code);
-  const findings = findingsIn(summaryOf(owner), code === 0 ? "Advisories" : "Violations").map(
-    ({ rule, message }) => `${rule}: ${message}`,
-  );
-  for (const pattern of expected)
-    context.check(pattern.source, findings.some((text) => pattern.test(text)) || findings, true);
+/** Each way to a deployment refuses, and names the finding. @returns the output of `hybrid up` */
+async function checkRefused(bench: Bench, finding: string): Promise<string> {
+  const { context, owner } = bench;
+  checkEnd(context, await owner.hybrid(["preview", "--live"]), fails, finding);
+  checkEnd(context, await plainPulumi(bench, "up --yes"), fails, finding);
+  const end = await owner.hybrid(up(true));
+  checkEnd(context, end, fails, finding);
+  return end.output;
 }
 
-const tolerated = (subject: string, rule: string): RegExp =>
-  RegExp(`^tolerated-violations-are-listed: .*${subject}.* ${rule} does not refuse this`);
-
-async function unchangedCode(bench: Bench): Promise<void> {
+async function newFindings(bench: Bench): Promise<void> {
   const { context, owner } = bench;
-  writeCode(bench, { added: [harmless("first")] });
-  await checkPreview(bench, 0, [
-    tolerated("default/login", "critical-services-stay-on-vps"),
-    tolerated("builder': has no price", "monthly-cost-is-within-budget"),
-    tolerated("default/archive': has 40 GiB", "heavy-services-stay-at-home"),
-    /^volumes-are-counted: .*raises the program to 4 Hetzner volumes/,
-    /^charts-are-known: release 'notes'.*503/,
-  ]);
-  requireEnd(context, await owner.hybrid(up(true)), 0, "tolerated-violations-are-listed");
-  const maps = (await liveObjects(owner, "ConfigMap")).map(({ metadata }) => metadata.name);
-  context.check("another change is deployed", maps.includes("first"), true);
-}
-
-async function changedCode(bench: Bench): Promise<void> {
-  const { context, owner } = bench;
-  writeCode(bench, {
-    login: { ...login, container: { ...containers.authentik, args: ["worker"] } },
-    archive: { ...archive, replicas: 5 },
-    added: [server("second"), ...plain({ ...login, name: "second" })],
+  await addChart(owner, chart, workloadTemplate);
+  writeCode(bench);
+  addSmbShare(owner);
+  checkEnd(context, await owner.hybrid(["preview"]), fails, checkName);
+  const [entry = ""] = /- \{ rule: .*\}/.exec(await checkRefused(bench, checkName)) ?? [];
+  owner.edit((file) => {
+    file.setIn(["config", "hybrid:policy", "exemptions"], parse(entry));
   });
-  await checkPreview(bench, 1, [
-    /^critical-services-stay-on-vps: Deployment 'default\/login'/,
-    /^critical-services-stay-on-vps: Deployment 'default\/second'/,
-    /^monthly-cost-is-within-budget: server 'second': has no price/,
-    /^heavy-services-stay-at-home: .*default\/archive': has 50 GiB/,
-    /^hetzner-volumes-are-capped: .*raises the program to 5 Hetzner volumes/,
-  ]);
-  checkEnd(context, await owner.hybrid(up(true)), 1, "server 'second': has no price");
-  const servers = new HetznerCloud(context.stage.lab.world).all("server").map(({ name }) => name);
-  context.check("the second server is ordered", servers.includes("second"), false);
+  const [section = ""] = /^( *)hybrid:policy:\n(\1 .*\n)+/m.exec(await checkRefused(bench, ruleName)) ?? [];
+  owner.edit((file) => {
+    file.setIn(["config", "hybrid:policy"], valueAt(parse(section) as Json, "hybrid:policy"));
+  });
+  requireEnd(context, await owner.hybrid(up(true)), 0, `${stack}: deployed`);
+  await checkPods(bench);
+}
+
+/** The check refuses before the pack runs, so each finding has its own turn. */
+async function deployedFindings(bench: Bench): Promise<void> {
+  const { context, owner } = bench;
+  await checkRefused(bench, `${checkName}, whose exemption expired`);
+  const undo = owner.edit((file) => file.deleteIn(["config", "hybrid:sharedStorage"]));
+  await checkRefused(bench, ruleName);
+  undo();
+  context.check("the other edit is deployed", (await configMapsOf(owner)).includes("pending"), false);
+}
+
+/** These run no pack. */
+async function withoutEngine({ context, owner }: Bench): Promise<void> {
+  const named = `finding: ${checkName}`;
+  checkEnd(context, await owner.hybrid(["status"]), 0, named);
+  checkEnd(context, await owner.hybrid(["doctor", "--only", "nodes"]), 0, named);
+  checkEnd(context, await owner.hybrid(["backup", "state"]), 0, named);
+  checkEnd(context, await owner.hybrid(["app", "purge", "gone"], { at: agree }), 0, named);
+  for (const args of [["credentials"], ["render"], ["secret", "list"]])
+    checkEnd(context, await owner.hybrid(args), 0);
 }
 
 /** Kills an update while it has the lock of the state. */
 async function killUpdate(bench: Bench): Promise<void> {
   const { context, owner } = bench;
-  writeCode(bench, { added: [harmless("second")] });
+  writeCode(bench, harmless("killed"));
   const cwd = fileURLToPath(owner.env["PULUMI_BACKEND_URL"] ?? "");
   const isLocked = (): boolean => globSync(".pulumi/locks/**/*.json", { cwd }).length > 0;
   let command: ChildProcess | undefined;
@@ -220,18 +200,11 @@ async function killUpdate(bench: Bench): Promise<void> {
   await context.eventually("engines", [], () => enginesOf(context.stage.lab.directory));
 }
 
-/** The sums of the volumes now stop an ordinary preview. So the later commands pass only because of what they are. */
-async function mandatorySums(bench: Bench): Promise<void> {
-  await checkPreview(bench, 1, [/^volumes-are-counted: .*4 Hetzner volumes/]);
-  const end = await plainUpdate(bench, "--policy-pack policies");
-  requireEnd(bench.context, end, 0, "because the update has ended");
-}
-
 /** Runs a command that loads the pack. */
 async function checkCommand(bench: Bench, args: readonly string[], text: string): Promise<void> {
   const { context, owner, charts } = bench;
   charts.requests.length = 0;
-  requireEnd(context, await owner.hybrid(args, { at: agree }), 0, text);
+  requireEnd(context, await owner.hybrid(args, { at: agree }), 0, text, checkName, ruleName);
   context.check("the pack has tried the download", charts.requests.length > 0, true);
   await checkPods(bench);
 }
@@ -239,7 +212,16 @@ async function checkCommand(bench: Bench, args: readonly string[], text: string)
 async function upgrade(bench: Bench): Promise<void> {
   const { context, owner } = bench;
   setKubernetes(owner, defaultVersions.kubernetes);
-  await checkCommand(bench, ["upgrade"], defaultVersions.kubernetes);
+  const undo = owner.edit((file) => {
+    const patch = { machine: { sysctls: { "vm.swappiness": "10" } } };
+    file.setIn(["config", "hybrid:talosPatches"], { worker: [patch] });
+  });
+  const refusal = `the machine config of ${worker} has a change besides the versions`;
+  checkEnd(context, await owner.hybrid(["upgrade", "--yes"]), 1, refusal);
+  undo();
+  await checkCommand(bench, ["upgrade"], "the upgrade deploys no other edit");
+  context.check("the other edit is deployed", (await configMapsOf(owner)).includes("pending"), false);
+  checkEnd(context, await owner.hybrid(["upgrade"]), 0, "Nothing to upgrade");
   const nodes = await liveObjects(owner, "Node");
   const versions = new Set(
     nodes.map((node) => textAt(node, "status", "nodeInfo", "kubeletVersion")),
@@ -260,14 +242,14 @@ async function restoreWorker(bench: Bench): Promise<void> {
 async function restoreCluster(bench: Bench): Promise<void> {
   const cloud = new HetznerCloud(bench.context.stage.lab.world);
   disableProtections(cloud);
-  for (const { id, name } of cloud.all("server")) if (name !== "builder") deleteServer(cloud, id);
+  for (const { id } of cloud.all("server")) deleteServer(cloud, id);
   bench.charts.isDown = false;
   await checkCommand(bench, ["restore"], `${stack}: restored`);
 }
 
 async function destroy({ context, owner }: Bench): Promise<void> {
   const { world } = context.stage.lab;
-  checkEnd(context, await owner.hybrid(["destroy", "--confirm", stack]), 0);
+  checkEnd(context, await owner.hybrid(["destroy", "--confirm", stack]), 0, checkName);
   const machines = [
     ...new HetznerCloud(world).all("server"),
     ...new ProxmoxCluster(world).all("vm"),
@@ -281,19 +263,20 @@ async function run(estate: Estate): Promise<void> {
   await context.step("a cluster of two nodes", () => deployTwoNodes(estate, owner));
   await withChartServer(owner, async (charts) => {
     const bench = { context, owner, charts, sheet };
-    await context.step("the code is deployed without the pack", () => deployWithoutPack(bench));
+    await context.step("new findings are refused until their printed exemptions are pasted", () =>
+      newFindings(bench),
+    );
+    await context.step("an update is killed", () => killUpdate(bench));
+    expireExemptions(owner);
+    await context.step("hybrid recover", async () => {
+      requireEnd(context, await owner.hybrid(["recover"]), 0, "removed the lock", checkName);
+    });
+    writeCode(bench, harmless("pending"));
+    await context.step("deployed findings are refused", () => deployedFindings(bench));
+    await context.step("status, doctor, backup and purge", () => withoutEngine(bench));
+    // A failed download is one more reason for the pack to stop a preview.
     charts.isDown = true;
     emptyChartCache(owner);
-    makeMandatory(owner, "heavy-services-stay-at-home");
-    await context.step("unchanged violations pass", () => unchangedCode(bench));
-    await context.step("changed and new violations are refused", () => changedCode(bench));
-    await context.step("an update is killed", () => killUpdate(bench));
-
-    makeMandatory(owner, "charts-are-known", "placement-is-checked", "volumes-are-counted");
-    await context.step("hybrid recover", async () => {
-      requireEnd(context, await owner.hybrid(["recover"]), 0, "removed the lock");
-    });
-    await context.step("what stops a preview fails no update", () => mandatorySums(bench));
     await context.step("hybrid upgrade", () => upgrade(bench));
     await context.step("hybrid replace-node", () =>
       checkCommand(bench, ["replace-node", worker], `${worker} is replaced`),
@@ -306,10 +289,10 @@ async function run(estate: Estate): Promise<void> {
   });
 }
 
-export const toleratedDrill: Declaration = {
-  name: "tolerated",
+export const findingsDrill: Declaration = {
+  name: "findings",
   description:
-    "deployed violations and a chart repository that is down stop no update, recover, upgrade, replace-node, restore or destroy",
+    "a finding of a check or of the pack stops each deployment until its exemption is pasted, and no repair",
   tools: [...backupTools, "etcdctl"],
   run: (context) => withEstate(context, run),
 };
