@@ -1,3 +1,5 @@
+import * as pulumi from "@pulumi/pulumi";
+import { offeredExemption } from "../../config/problems/exemption";
 import { restoreVariable } from "../../config/base/pulumi/restoreRun";
 import { copyProblems } from "../../config/copiedSettings";
 import { warn } from "../../config/problems/wording";
@@ -28,6 +30,14 @@ describe("a copy with open adminCidrs", () => {
 
   it("is refused as a finding whose subject has no index", () => {
     expect(copyProblems(copy, true)).toMatchObject([{ finding }]);
+  });
+
+  it("passes with its exemption in the stack's configuration", () => {
+    const policy = { exemptions: [offeredExemption(finding.name, finding.subject)] };
+    pulumi.runtime.setAllConfig({ "hybrid:policy": JSON.stringify(policy) });
+    const problems = copyProblems(copy, true);
+    pulumi.runtime.setAllConfig({});
+    expect(problems).toEqual([]);
   });
 
   it("is named in a repair, which goes on", () => {

@@ -1,6 +1,6 @@
-import { nameFindings } from "../../stack/findings";
 import { existsSync } from "node:fs";
 import path from "node:path";
+import { nameFindings } from "../../stack/findings";
 import { FixableError } from "../../../config/base/fixableError";
 import { journalName } from "../../../config/base/pulumi/restoreRun";
 import { messageOf } from "../../../config/base/messageOf";

@@ -1,6 +1,6 @@
-import { withoutDeployment } from "../../../config/checks/common/judgeFindings";
 import { readFileSync } from "node:fs";
 import { isMap, parseDocument } from "yaml";
+import { withoutDeployment } from "../../../config/checks/common/judgeFindings";
 import { neededCoreSecrets } from "../../../config/model/cluster/neededSecrets";
 import { parseSettings } from "../../../config/stackSettings";
 import { valueAt } from "../../../config/base/values";

@@ -1,5 +1,5 @@
-import { formatProblem } from "../../../config/problems/configError";
 import path from "node:path";
+import { formatProblem } from "../../../config/problems/configError";
 import { messageOf } from "../../../config/base/messageOf";
 import { stackNames } from "../../../config/base/pulumi/stackNames";
 import { readJournal, type RestoreJournal, writeJournal } from "../../backups/loss/journal";

@@ -130,9 +130,10 @@ export async function prepare(
   const checked = await progress.phase("checking", async () => {
     const state = await firstOverview(context);
     refuseDuringDestruction(state, stack);
-    if (!isSimulated) refusePlaceholders(context, state);
+    const hasFindings = context.findings.length > 0;
+    if (!isSimulated && !hasFindings) refusePlaceholders(context, state);
     await refuseDuringRestore(context);
-    if (context.findings.length > 0) return undefined;
+    if (hasFindings) return undefined;
     const note = await validateMachineConfigs(context.settings, stack);
     if (note !== undefined) progress.say(`note: ${note}`);
     const earlier =

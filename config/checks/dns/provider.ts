@@ -1,5 +1,5 @@
-import { pathFinding } from "../../problems/finding";
 import { z } from "zod";
+import { pathFinding } from "../../problems/finding";
 import { editFix, placeholder, removalFix, secretFix, settingFix } from "../../problems/fix";
 import { featureHostnames } from "../../model/apps/apps";
 import { isAddress } from "../../model/cluster/hostnames";

@@ -1,5 +1,5 @@
-import { pathFinding } from "../../problems/finding";
 import { isIPv4 } from "node:net";
+import { pathFinding } from "../../problems/finding";
 import { vendorAddress } from "../../sections/values/bucketAddress";
 import { type WrittenBucket, writtenBuckets } from "../../model/backups/writtenBuckets";
 import { contains } from "../../base/cidr";
