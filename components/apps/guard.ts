@@ -100,7 +100,7 @@ function withCodeNames(
   return { ...shown, ...(isInCode ? textFix(`in your TypeScript code, ${edit}`) : editFix(edit)) };
 }
 
-/** @param refusesOnlyData for a program that has not asked for the guard. Its other problems are warnings */
+/** @param refusesOnlyData for a program that has not asked for the guard. It also refuses findings, and warns of the rest */
 async function checkApps(settings: Settings, refusesOnlyData = false): Promise<void> {
   const [{ apps: inCode, resolved, hostnames }, deployed] = await Promise.all([
     allDeclared(settings),
@@ -134,7 +134,9 @@ async function checkApps(settings: Settings, refusesOnlyData = false): Promise<v
           judgingOfRun(),
         );
   problems.push(...lacks.filter(isError));
-  const refused = refusesOnlyData ? ofData : problems;
+  const refused = refusesOnlyData
+    ? problems.filter((problem) => ofData.includes(problem) || problem.finding !== undefined)
+    : problems;
   const warnings = [
     ...[...problems, ...passed]
       .filter((problem) => !refused.includes(problem))

@@ -11,6 +11,7 @@ import { appsIn, resolvedAppsOf } from "../../../../config/model/apps/resolved";
 import type { Feature } from "../../../../config/model/features/feature";
 import type { JsonObject } from "../../../../config/base/json";
 import { takeoverProblems } from "../../../../config/deployed/apps/changes";
+import { isError } from "../../../../config/problems/problem";
 import { features } from "../../../../features";
 import { featureWith, settingsWith } from "../../../support/plannedFeatures";
 import { record } from "../../../support/record";
@@ -168,34 +169,22 @@ describe("an application in TypeScript", () => {
   });
 
   it.each([
-    ["without a cluster", {}, ["warning", "warning"]],
-    ["that already runs", running, ["warning", "warning"]],
-    [
-      "after a first run that failed",
-      inState("Namespace", { name: "other" }),
-      ["warning", "warning"],
-    ],
-    [
-      "that is new",
-      {
-        ...inState("Namespace", { name: "other" }),
-        "::pulumi:pulumi:Stack::x": { outputs: { kubeconfig: "" } },
-      },
-      ["error", "error"],
-    ],
+    ["that is new", {}, ["finding", "finding"]],
+    ["that already runs", running, ["finding", "finding"]],
     [
       "that had a database",
       { ...running, ...inState("Secret", { namespace: "gitea", name: "database-credentials" }) },
-      ["error", "warning"],
+      ["error", "finding"],
     ],
     [
       "that had a login",
       { ...running, ...inState("Secret", { namespace: "gitea", name: "login-app-gitea" }) },
-      ["warning", "error"],
+      ["finding", "error"],
     ],
   ])("%s is told of database and login", (_, state, levels) => {
     const problems = lackProblems(declareInCode(gitea, settings), state);
-    expect(problems.map(({ isWarning }) => (isWarning ? "warning" : "error"))).toEqual(levels);
+    expect(problems.map(({ finding }) => (finding ? "finding" : "error"))).toEqual(levels);
+    expect(problems.every(isError)).toBe(true);
   });
 
   it("gets the warning in a program without guardApps", async () => {
