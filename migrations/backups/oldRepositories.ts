@@ -8,8 +8,8 @@ import type { BucketSettings } from "../../config/sections/bucket";
 /*
  * The restic repositories of 0.2.0 and 0.3.0. Each is at `<prefix>/<application>`, and has only that application's
  * volumes. All share one password, so only the owner's machine and jobs beside the backup server read them. A restore
- * first copies its snapshot into today's repository. Nothing is added to an old repository, and its snapshots expire
- * as `untaggedSnapshots.ts` states.
+ * first copies its snapshot into today's repository. No backup is added to an old repository. The maintenance
+ * opens it with `oldRepositoryFunctions`, and expires its snapshots as `untaggedSnapshots.ts` states.
  */
 
 /** Only a written `hybrid:appBackups` can have them. */
