@@ -6,7 +6,7 @@ import type { Finding } from "./problems/finding";
 import { featureListOf } from "./model/apps/inCode";
 import { fixInCode } from "./problems/printedFix";
 import { textFix } from "./problems/fix";
-import { isError, parsePath, remedyOf } from "./problems/problem";
+import { isError, parsePath } from "./problems/problem";
 import type { Problem } from "./problems/problem";
 import type { Settings } from "./sections/settings";
 import { schemaProblems } from "./checks/input/schemaProblems";
@@ -27,12 +27,10 @@ const sectionsOf = (settings: object): ReadonlyMap<string, string | undefined> =
   );
 
 /** The valid settings of this run, the latest first. The JSON also shows a change in place. */
-const originals = ofRun(
-  (): { settings: Settings; sections: ReturnType<typeof sectionsOf> }[] => [],
-);
+const originals = ofRun((): ReturnType<typeof sectionsOf>[] => []);
 
 export function rememberValid(settings: Settings): Settings {
-  originals().unshift({ settings, sections: sectionsOf(settings) });
+  originals().unshift(sectionsOf(settings));
   return settings;
 }
 
@@ -45,25 +43,19 @@ function findingOfCopy(settings: Settings, path: string): Finding {
   return { name: "changed-settings-are-valid", subject: `settings.${subject}` };
 }
 
-/**
- * The problems of a changed copy of validated settings. Each is a finding, so this prints it as a warning in a repair.
- *
- * @param isWhole false for the sections of one component. The others are then those of its cluster
- */
-export function copyProblems(copy: Partial<Settings>, isWhole: boolean): readonly Problem[] {
-  const given = [...sectionsOf(copy)];
+/** The problems of a changed copy of validated settings. Each is a finding, so this prints it as a warning in a repair. */
+export function copyProblems(settings: Settings): readonly Problem[] {
+  const given = [...sectionsOf(settings)];
   const [nearest] = originals()
-    .map(({ settings, sections }) => ({
-      settings,
+    .map((sections) => ({
       sections,
       changes:
         given.filter(([key, json]) => sections.get(key) !== json).length +
-        Number(isWhole && sections.size !== given.length),
+        Number(sections.size !== given.length),
     }))
     .toSorted((left, right) => left.changes - right.changes);
-  if (nearest ? nearest.changes === 0 : !isWhole) return [];
-  const settings = (isWhole ? copy : { ...nearest?.settings, ...copy }) as Settings;
-  const written = [...sectionsOf(settings)].flatMap(([key, json]) =>
+  if (nearest?.changes === 0) return [];
+  const written = given.flatMap(([key, json]) =>
     json === undefined ? [] : [[key, JSON.parse(json) as unknown]],
   );
   const ofSchema = schemaProblems(Object.fromEntries(written), featureListOf(settings));
@@ -77,7 +69,7 @@ export function copyProblems(copy: Partial<Settings>, isWhole: boolean): readonl
       judgingOfRun(),
     );
     for (const problem of found.filter(({ isWarning }) => isWarning)) {
-      const fix = fixInCode(remedyOf(problem), (path) => `settings.${path}`);
+      const fix = fixInCode(problem.remedy, (path) => `settings.${path}`);
       void warn(formatProblem({ ...problem, label: `settings.${problem.path}`, ...textFix(fix) }));
     }
     return found.filter(isError);

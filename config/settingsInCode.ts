@@ -103,7 +103,7 @@ export function validatedSettings(given: ClusterSettings | Settings): Settings {
   if (isValidated(given)) {
     // Helm takes Outputs, and the plans of features are no settings.
     throwProblems(lateValues({ ...given, helmValues: {}, features: [] }, ["settings"]));
-    throwProblems(copyProblems(given, true));
+    throwProblems(copyProblems(given));
     return rememberValid(given);
   }
   wordForCode();

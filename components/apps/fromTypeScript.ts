@@ -54,7 +54,7 @@ function inDeployedVersion(app: AppSettings, settings: ClusterSettings): AppInCo
   );
   for (const { message, fix, remedy, isWarning } of problems) {
     const edit =
-      remedy?.kind === "edit"
+      remedy.kind === "edit"
         ? remedy.edit.replace("at hybrid:apps[0]", "in your TypeScript code")
         : fix;
     const text = `Application '${app.name}': ${message}. Fix: ${edit}`;

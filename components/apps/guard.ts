@@ -18,7 +18,7 @@ import { eachPort, portText, publicPortsOf } from "../../config/model/apps/ports
 import { type App, featureHostnames } from "../../config/model/apps/apps";
 import { covers, tenantListenersOf } from "../../config/model/network/gatewayListeners";
 import { homeHostnames } from "../../config/model/network/homeAccess";
-import { formatValue, isError, type Problem, remedyOf } from "../../config/problems/problem";
+import { formatValue, isError, type Problem } from "../../config/problems/problem";
 import { asGuardRefusal, guardRun, refuse } from "../../config/problems/refusal";
 import { keyName, warn } from "../../config/problems/wording";
 import { replacedNode } from "../../config/base/pulumi/replaceRun";
@@ -88,7 +88,7 @@ function withCodeNames(
       return app === undefined ? path : `App("${app.name}")`;
     });
   const label = named(`hybrid:${problem.path}`);
-  const remedy = remedyOf(problem);
+  const { remedy } = problem;
   const isInCode = label !== `hybrid:${problem.path}`;
   const shown = {
     ...problem,

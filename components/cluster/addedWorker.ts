@@ -10,7 +10,7 @@ import { belowNode, deployedNodes } from "../../config/deployed/state/nodes";
 import { nodeChanges } from "../../config/deployed/changes/nodeChanges";
 import { hasVendor, vendorOf } from "../../config/model/nodes/topology";
 import { fixInCode } from "../../config/problems/printedFix";
-import { isError, type Problem, remedyOf } from "../../config/problems/problem";
+import { isError, type Problem } from "../../config/problems/problem";
 import { asGuardRefusal, guardRun } from "../../config/problems/refusal";
 import { keyName, warn } from "../../config/problems/wording";
 import { replacedNode } from "../../config/base/pulumi/replaceRun";
@@ -42,7 +42,7 @@ function ofEntry(problems: readonly Problem[], index: number): readonly Problem[
   return problems
     .filter(({ path }) => path.startsWith(entry))
     .map(({ path, message, ...others }) => {
-      const fix = fixInCode(remedyOf(others), nameOf);
+      const fix = fixInCode(others.remedy, nameOf);
       const note = (message + fix).includes(entry) ? ` (${entry} is the argument 'node')` : "";
       return { ...others, path, label: nameOf(path), message, ...textFix(fix + note) };
     });

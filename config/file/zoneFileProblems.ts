@@ -2,7 +2,7 @@ import { type Remedy, remedyText, textFix, zoneFileFix } from "../problems/fix";
 import { quoteText } from "../sections/values/recordValues";
 import type { ZoneFileProblem } from "./zoneEntries";
 import type { FileRecord } from "./zoneFile";
-import { type Problem, remedyOf } from "../problems/problem";
+import type { Problem } from "../problems/problem";
 import { withReferences } from "../problems/references";
 
 /** The records of a zone file, and their place in the settings. */
@@ -112,7 +112,7 @@ export function withZoneFileLines(
     inFiles.get(origin.source)?.push({
       line: origin.line,
       message: origin.key === "ttlSeconds" ? `TTL: ${message}` : message,
-      fix: withLines(editOf(remedyOf(problem), origin)),
+      fix: withLines(editOf(problem.remedy, origin)),
       ...(problem.isWarning && { isWarning: true }),
     });
   }

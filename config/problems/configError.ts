@@ -2,7 +2,7 @@ import { RunError } from "../base/pulumi/runError";
 import { findingLines } from "./finding";
 import type { Change, Remedy } from "./fix";
 import { printedEdit, printedFix, printsCommand } from "./printedFix";
-import { type Problem, remedyOf } from "./problem";
+import type { Problem } from "./problem";
 import type { ParsedStackFile } from "../file/parsedStackFile";
 import { isInCode, keyName } from "./wording";
 import { isDecrypted, secretMask, withoutDecrypted } from "./decrypted";
@@ -49,13 +49,13 @@ function onlyChangeOf(remedy: Remedy): Change | undefined {
 
 /** The entry of a list whose removal is the whole fix. */
 export function removedEntry(problem: Problem): string | undefined {
-  const change = onlyChangeOf(remedyOf(problem));
+  const change = onlyChangeOf(problem.remedy);
   return change !== undefined && removesEntry(change) ? change.path : undefined;
 }
 
 /** Whether a fix may give other entries of a list, or other records of a zone file, another place. */
 function mayMoveEntries(problem: Problem): boolean {
-  const remedy = remedyOf(problem);
+  const { remedy } = problem;
   if (remedy.kind === "changes") return remedy.changes.some(removesEntry);
   return remedy.kind !== "secret" && remedy.movesEntries === true;
 }
@@ -66,7 +66,7 @@ function risksMisreadValue(
   file: ParsedStackFile | undefined,
 ): boolean {
   const hasMisreadValue = problems.some(({ isMisread }) => isMisread);
-  return hasMisreadValue && problems.some((problem) => printsCommand(remedyOf(problem), file));
+  return hasMisreadValue && problems.some((problem) => printsCommand(problem.remedy, file));
 }
 
 function headingOf(problemCount: number, stack: string | undefined): string {

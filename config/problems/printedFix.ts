@@ -1,6 +1,6 @@
 import { isCollection, isScalar, isSeq } from "yaml";
 import { type Change, changeCommand, type Remedy, remedyText } from "./fix";
-import { isError, parsePath, type Problem, remedyOf } from "./problem";
+import { isError, parsePath, type Problem } from "./problem";
 import { isEncrypted } from "../base/secrets/coreSecrets";
 import type { ParsedStackFile } from "../file/parsedStackFile";
 import { isInCode, keyName } from "./wording";
@@ -113,7 +113,7 @@ export function printedEdit(
     return `${placeOf(list)}, add ${JSON.stringify(change.value)} to hybrid:${list}`;
   };
 
-  const remedy = remedyOf(problem);
+  const { remedy } = problem;
   if (remedy.kind === "edit") return `${placeOf(problem.path)}, ${remedy.edit}`;
   if (remedy.kind !== "changes" || remedy.changes.length === 0) return undefined;
   return joinEdits(remedy.changes.map(editWithPlace), remedy.alternative);
@@ -121,7 +121,7 @@ export function printedEdit(
 
 /** The fix of a problem in one stack: a command that names the stack, or an edit that names file and line. */
 export function printedFix(problem: Problem, stack?: string, file?: ParsedStackFile): string {
-  const remedy = remedyOf(problem, stack);
+  const { remedy } = problem;
   if (file === undefined && isInCode()) return fixInCode(remedy);
   if (printsCommand(remedy, file)) return remedyText(remedy, stack);
   return printedEdit(problem, stack, file) ?? remedyText(remedy, stack);

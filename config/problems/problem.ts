@@ -1,6 +1,5 @@
 import type { Finding } from "./finding";
-import { type Remedy, remedyText } from "./fix";
-import { remedyIn } from "./untypedFix";
+import type { Remedy } from "./fix";
 import { withoutDecrypted } from "./decrypted";
 
 /** A problem in the stack file. */
@@ -12,7 +11,7 @@ export interface Problem {
   /** The command or the edit that solves the problem. */
   readonly fix: string;
   /** The fix as a value. The functions of `fix.ts` return both. */
-  readonly remedy?: Remedy;
+  readonly remedy: Remedy;
   /** Set if the key is absent or unknown, and not its value wrong. */
   readonly cause?: "missing" | "unknownKey";
   /** The key as the message names it. Default: `hybrid:<path>`. */
@@ -46,12 +45,6 @@ export function formatValue(value: unknown): string {
     .replaceAll(/\p{Cf}/gu, "<invisible character>");
   return text.length > maximumLength ? `${text.slice(0, maximumLength)}…` : text;
 }
-
-/** The remedy of a problem. Owners' code may state or replace only the text of a fix. */
-export const remedyOf = (
-  { fix, remedy }: Pick<Problem, "fix" | "remedy">,
-  stack?: string,
-): Remedy => (remedy !== undefined && remedyText(remedy) === fix ? remedy : remedyIn(fix, stack));
 
 /** The keys and indices of a path such as `registryMirrors["docker.io"][0]`. */
 export const parsePath = (path: string): readonly (string | number)[] =>

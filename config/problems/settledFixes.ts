@@ -1,5 +1,5 @@
 import { type Change, fixOf } from "./fix";
-import { parsePath, type Problem, remedyOf } from "./problem";
+import { parsePath, type Problem } from "./problem";
 import { isRecord } from "../base/values";
 
 type Value = NonNullable<Change["value"]>;
@@ -26,7 +26,7 @@ function changed(
 
 /** The value that a fix gives to the problem's own setting. A limit, as in `<at least 2>`, counts as one. */
 function proposedValue(problem: Problem): Value | undefined {
-  const remedy = remedyOf(problem);
+  const { remedy } = problem;
   if (remedy.kind !== "changes" || remedy.alternative !== undefined) return undefined;
   const [change, ...more] = remedy.changes;
   if (change?.path !== problem.path || more.length > 0) return undefined;
@@ -54,6 +54,6 @@ export function withSettledFixes(
   };
   return problems.map((problem, index) => {
     const last = index < maximumProblems ? settled(problem) : undefined;
-    return last === undefined ? problem : { ...problem, ...fixOf(remedyOf(last)) };
+    return last === undefined ? problem : { ...problem, ...fixOf(last.remedy) };
   });
 }

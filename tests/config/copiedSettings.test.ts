@@ -29,20 +29,20 @@ describe("a copy with open adminCidrs", () => {
   };
 
   it("is refused as a finding whose subject has no index", () => {
-    expect(copyProblems(copy, true)).toMatchObject([{ finding }]);
+    expect(copyProblems(copy)).toMatchObject([{ finding }]);
   });
 
   it("passes with its exemption in the stack's configuration", () => {
     const policy = { exemptions: [offeredExemption(finding.name, finding.subject)] };
     pulumi.runtime.setAllConfig({ "hybrid:policy": JSON.stringify(policy) });
-    const problems = copyProblems(copy, true);
+    const problems = copyProblems(copy);
     pulumi.runtime.setAllConfig({});
     expect(problems).toEqual([]);
   });
 
   it("is named in a repair, which goes on", () => {
     jest.replaceProperty(process, "env", { ...process.env, [restoreVariable]: "true" });
-    expect(copyProblems(copy, true)).toEqual([]);
+    expect(copyProblems(copy)).toEqual([]);
     expect(jest.mocked(warn).mock.calls.join()).toContain(finding.subject);
   });
 });
@@ -53,5 +53,5 @@ it.each([
 ])("accepts a valid change in a copy of the validated settings of %s", (_, text) => {
   const settings = validatedExample(text);
   const network = { ...settings.network, adminCidrs: ["203.0.113.99/32"] };
-  expect(copyProblems({ ...settings, network }, true)).toEqual([]);
+  expect(copyProblems({ ...settings, network })).toEqual([]);
 });

@@ -38,7 +38,7 @@ function deployment(): ExportedState["deployment"] {
     const inputs = { version: resource.inputs?.["version"] };
     return { ...resource, protect: false, ...(isProvider && { inputs, outputs: inputs }) };
   });
-  return { ...state, resources } as ExportedState["deployment"];
+  return { ...state, resources };
 }
 
 it("moves the servers and VMs of default providers to the cluster's own, and replaces none", async () => {

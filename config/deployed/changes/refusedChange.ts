@@ -1,6 +1,6 @@
 import { type Refusal, type RefusedKey, refusalOf } from "../../sections/changeRules";
 import { fixOf } from "../../problems/fix";
-import { type Problem, remedyOf } from "../../problems/problem";
+import type { Problem } from "../../problems/problem";
 
 /** A change that the rule of its key refuses. */
 export interface RefusedChange extends Problem {
@@ -27,6 +27,6 @@ export function refusedChange(key: RefusedKey, finding: Finding): RefusedChange 
     key,
     path,
     message: `${found}; ${reason}.\n    to change it: ${text}`,
-    ...fixOf(remedyOf(finding)),
+    ...fixOf(finding.remedy),
   };
 }

@@ -4,6 +4,7 @@ import path from "node:path";
 import { previewRunningStack } from "../../../cli/commands/preview/previewStack";
 import { fakeContext } from "../../support/runHybrid";
 import { readYaml } from "../../../cli/base/files/yamlFile";
+import { secretFix } from "../../../config/problems/fix";
 import { ConfigError } from "../../../config/problems/configError";
 import { refuseMisreadValues } from "../../../config/file/rewriteGuard";
 import { parseStackFile } from "../../../config/file/stackText";
@@ -119,7 +120,7 @@ describe("before Pulumi writes a stack file", () => {
 
   it("a message with a command of Pulumi asks for the edits first", () => {
     const parsed = parseStackFile(misread);
-    const secret = { path: "a", message: "is missing", fix: "pulumi config set --secret hybrid:a" };
+    const secret = { path: "a", message: "is missing", ...secretFix("hybrid:a") };
     const advice = "Edit the file before you run a command of Pulumi";
     expect(new ConfigError([...parsed.problems, secret], "mine", parsed).message).toContain(advice);
     expect(new ConfigError([secret], "mine", parsed).message).not.toContain(advice);

@@ -1,4 +1,3 @@
-import { remedyOf } from "../../../config/problems/problem";
 import { validate } from "../../../config/validate";
 import { features } from "../../../features";
 import { exampleInput } from "../../support/examples";
@@ -12,7 +11,7 @@ function afterFixes(backup: Bucket, rounds = 3): Bucket {
   const { problems, warnings } = resultOf(backup);
   const changes = [...problems, ...warnings]
     .filter(({ path }) => path.startsWith("backup."))
-    .map((problem) => remedyOf(problem))
+    .map((problem) => problem.remedy)
     .flatMap((remedy) => ("changes" in remedy ? remedy.changes : [{ path: "no value", value: 1 }]))
     .map(({ path, value }) => [path.replace("backup.", ""), value] as const);
   const fixed = { ...backup, ...Object.fromEntries(changes) };

@@ -1,6 +1,6 @@
 import { parse } from "yaml";
 import { readyMadeEntries } from "../../../../catalog/apps/entries";
-import { parsePath, type Problem, remedyOf } from "../../../../config/problems/problem";
+import { parsePath, type Problem } from "../../../../config/problems/problem";
 import { validate } from "../../../../config/validate";
 import { valueAtPath } from "../../../../config/base/values";
 import { features } from "../../../../features";
@@ -63,7 +63,7 @@ const ways: readonly (readonly [RegExp, Edit])[] = [
 ];
 
 function editsFor(problem: Problem): readonly Edit[] {
-  const remedy = remedyOf(problem);
+  const { remedy } = problem;
   if (remedy.kind === "changes") {
     const edit: Edit = (stack) => {
       for (const { path, value, isPlaceholder } of remedy.changes) {

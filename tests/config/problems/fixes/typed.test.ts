@@ -55,15 +55,6 @@ it.each(forms)("prints %j for a stack, and for its file", (fix, ...expected) => 
   expect(printed(fix)).toEqual(expected);
 });
 
-it.each(forms)("prints the text of %j alike without its remedy", ({ fix }, ...expected) => {
-  expect(printed({ fix })).toEqual(expected);
-});
-
-it("prints the text if it differs from the remedy", () => {
-  const replaced = { ...removalFix("network.mtu"), fix: settingFix("network.mtu", 2).fix };
-  expect(printed(replaced)).toEqual(printed(settingFix("network.mtu", 2)));
-});
-
 it.each(["<b>", "pulumi config rm --path hybrid:nodes"])("keeps the value %j as text", (value) => {
   expect(printed(settingFix("network.mtu", value))).toEqual([
     `${set} --path hybrid:network.mtu '${value}'`,
