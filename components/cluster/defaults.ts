@@ -149,7 +149,7 @@ async function warnOfUnreadSections(written: object, settings: Settings): Promis
     const isWritten = valueAtPath(written, parsePath(section)) !== undefined;
     if (!isWritten || created.has(component)) continue;
     await warn(
-      `${keyName(section.replace("[0]", ""))}: has no full effect, because the program creates no ${component}. Fix: create it (docs/pulumi/components.md#settings)`,
+      `${keyName(section.replace("[0]", ""))}: has no full effect, because the program creates no ${component}. Fix: create it (docs/pulumi/components.md#arguments)`,
     );
   }
 }

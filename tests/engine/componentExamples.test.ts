@@ -68,6 +68,28 @@ it("the program for a cluster at home has the settings of the README's stack fil
     expect([input.test(ofFile.stdout), input.test(inCode.stdout)]).toEqual([true, true]);
 });
 
+it("the Gateway after DNS keeps the URNs of the example of GaleraDns", async () => {
+  const example = exampleOf("galeraDns");
+  const settings = /settings: (\{[^]*\}),\n\}\);/.exec(example)?.[1] ?? "";
+  const head = example
+    .slice(0, example.indexOf("const cluster"))
+    .replace("{ ", "{ sharedGateway, ");
+  const block = pageBlock("docs/pulumi/components.md", "ts title=gateway.ts");
+  const later = await preview(`${head}const settings = ${settings};\n${block}`);
+  expect([later.code, later.findings]).toEqual([0, null]);
+  expect(later.urns).toEqual((await preview(example)).urns);
+});
+
+it("the application of the manual passes the policy pack", async () => {
+  const cluster = pageBlock("docs/pulumi/components.md", "ts title=home.ts")
+    .replace("{ HybridCluster }", "{ App, homeAccess, HybridCluster }")
+    .replace(/export const \{.*?\}/, "const cluster");
+  const block = pageBlock("docs/pulumi/components.md", "ts title=apps.ts");
+  const { code, findings, urns } = await preview(cluster + block);
+  expect([code, findings]).toEqual([0, null]);
+  expect(urns).toContainEqual(expect.stringContaining(":Deployment::demo-app-whoami-server"));
+});
+
 it("refuses by the shape in the code what it would refuse by a stack file", async () => {
   const rule =
     "new hcloud.Firewall('own', { rules: [{ direction: 'in', protocol: 'tcp', port: '22', sourceIps: ['0.0.0.0/0'] }] });";
