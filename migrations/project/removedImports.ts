@@ -30,6 +30,14 @@ export const removedExports: Readonly<Record<string, string>> = {
   vendorProviders: "remove it: HybridCluster creates the providers",
 };
 
+const byLoadConfig = 'use loadConfig of "hybrid", or pass plain settings to HybridCluster';
+
+/** The inner modules whose functions a manual has named. */
+const removedModules: Readonly<Record<string, string>> = {
+  "hybrid/config/stackSettings": byLoadConfig,
+  "hybrid/config/validate": byLoadConfig,
+};
+
 const innerModule =
   'this inner module is no longer public. Use an export of "hybrid" (docs/pulumi/custom-code.md), or copy the code that you need into custom/';
 
@@ -57,7 +65,9 @@ export function removedImports(
   if (isFormerIndex(file, imports)) return [formerIndex];
   return imports.flatMap(({ specifier, module, exists, names }) => {
     if (!exists) {
-      const fix = publicModules.includes(module) ? `import it from "${module}"` : innerModule;
+      const fix = publicModules.includes(module)
+        ? `import it from "${module}"`
+        : (removedModules[module] ?? innerModule);
       return { problem: `imports "${specifier}", which is removed`, fix };
     }
     return Object.entries(module === "hybrid" ? removedExports : {})

@@ -25,6 +25,7 @@ it.each([
     'import { chart } from "hybrid/config/gatewayApiChart"; chart();',
     /^custom\/index.ts: imports "hybrid\/config\/gatewayApiChart", which is removed. Fix: .*copy the code/,
   ],
+  ['import "hybrid/config/validate";', /Fix: use loadConfig of "hybrid"/],
   ['export * from "hybrid/catalog/cilium";', /imports "hybrid\/catalog\/cilium"/],
   ['export default () => import("hybrid/catalog");', /imports "hybrid\/catalog"/],
   [
