@@ -12,7 +12,7 @@ import { setCurrentStack } from "./engine/currentStack";
 import { setEnabledFeatures } from "./engine/enabledFeatures";
 import { withoutDefaults } from "./engine/programShape";
 import { readPropertiesOnce } from "./engine/readOnce";
-import { watchRuleLevels } from "./engine/ruleLevels";
+import { controlRuleLevels } from "./engine/ruleLevels";
 import { skipRemediation } from "./engine/skipRemediation";
 import {
   declaredFeatures,
@@ -62,7 +62,7 @@ export function servePack(features: Features, directory?: string): void {
     Object.assign(initial, initialSettings(rules, config, stack, features));
   });
   readPropertiesOnce();
-  watchRuleLevels();
+  controlRuleLevels();
   skipRemediation(policies);
   new PolicyPack(
     "hybrid-cluster",

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
+import { parseDocument } from "yaml";
 import { sum } from "../../config/base/sum";
 import { root } from "../../config/base/root";
 import { kubernetesWays, type WayResource, waySet } from "../../tests/support/volumeWays";
@@ -75,15 +76,20 @@ async function run(context: DrillContext): Promise<void> {
       );
     }
   });
-  await context.step("deployed claims stop no other change", async () => {
-    checkEnd(
-      context,
-      await preview(waySet("small", 1, 10)),
-      0,
-      "which earlier releases did not count",
-    );
-    context.check("the plan guard's cost", summary().includes("(+0.57 EUR)") || summary(), true);
-  });
+  await context.step(
+    "deployed claims are refused until the printed settings allow them",
+    async () => {
+      const small = waySet("small", 1, 10);
+      const refusal = await preview(small);
+      checkEnd(context, refusal, 1, "hetzner-volumes-are-capped");
+      const [, section = ""] = /^To allow it instead.*\n((?: .*\n?)+)/m.exec(refusal.output) ?? [];
+      owner.edit((file) => {
+        file.setIn(["config", "hybrid:policy"], parseDocument(section).get("hybrid:policy"));
+      });
+      checkEnd(context, await preview(small), 0);
+      context.check("the plan guard's cost", summary().includes("(+0.57 EUR)") || summary(), true);
+    },
+  );
   await context.step("five new claims of 1,000 GiB", async () => {
     checkEnd(context, await preview(waySet("store", 5, 1_000)), 1, "storageEuros");
   });
@@ -113,7 +119,7 @@ async function run(context: DrillContext): Promise<void> {
 export const claims: Declaration = {
   name: "claims",
   description:
-    "the policy pack predicts the volumes that Kubernetes creates, and tolerates deployed ones",
+    "the policy pack predicts the volumes that Kubernetes creates, and prints the settings that allow them",
   tools: ownerTools,
   run,
 };

@@ -13,11 +13,11 @@ import { factsVariable } from "../../config/base/pulumi/runFacts";
 import { downloadsVariable } from "../../config/base/render/downloads";
 import type { StatedVolumes } from "../../config/sections/policy";
 import { setCurrentStack } from "../../policies/engine/currentStack";
-import { localPathIsForReplicatedData } from "../../policies/rules/storage/localPathIsForReplicatedData";
 import { toolDirectory } from "../../simulation/installation";
+import { offeredIn } from "../../tests/policies/permissions";
 import { registryContent, sendContent } from "../../tests/support/chartRegistry";
-import { costIn, exempting, messagesOn, refusing } from "../../tests/support/packVerdict";
-import { type Subject, unknown, urnOf, violationsOf } from "../../tests/support/violationsOf";
+import { costIn, messagesOn, refusing } from "../../tests/support/packVerdict";
+import { type Subject, unknown, urnOf } from "../../tests/support/violationsOf";
 import { chartModel } from "../kubernetes/models";
 
 /* The rules of the pack with the real Helm and kubectl, and a repository on this machine. */
@@ -174,35 +174,17 @@ describe("a pod at home with 20 GiB at Hetzner", () => {
     expect(costIn(messages)).toBe("1.14");
   });
 
-  it("keeps the exemption of the finding by its values", async () => {
-    const persistence = { enabled: true, storageClass: "hcloud-volumes" };
-    const nodeSelector = { "hybrid.cluster/site": "home" };
-    const subjects = release({ chart: notes, values: { ...values, persistence, nodeSelector } });
-    const config = { "storage-belongs-to-its-site": exempting("release 'notes' pods 'notes'") };
-
-    expect(refusing(await messagesOn(subjects))).toHaveLength(1);
-    expect(refusing(await messagesOn(subjects, config))).toEqual([]);
-  });
-
-  it("is an advisory while the release is deployed and unchanged, also above the budget", async () => {
+  it("is refused although the release is deployed, and passes with what the messages offer", async () => {
     const deployed = release({ chart: notes, values: { ...values, disk: "100Gi" } });
     stackWith(deployed);
+    const messages = await messagesOn(deployed);
+    const offers = refusing(messages).map(
+      (rule) => [rule, offeredIn(messages[rule]?.[0] ?? "")?.[rule] ?? {}] as const,
+    );
 
-    expect(refusing(await messagesOn(deployed))).toEqual([]);
-    expect(
-      refusing(await messagesOn(release({ chart: notes, values: { ...values, disk: "101Gi" } }))),
-    ).toHaveLength(3);
+    expect(offers).toHaveLength(3);
+    expect(refusing(await messagesOn(deployed, Object.fromEntries(offers)))).toEqual([]);
   });
-});
-
-it("a local volume stays allowed by the name that its values gave it", async () => {
-  const chart = chartWith(claim("data", "1Gi").replace("hcloud-volumes", "local-path"));
-  const subjects = release({ chart, values: { persistence: { storageClass: "local-path" } } });
-  const refusedWith = async (name: string): Promise<number> =>
-    (await violationsOf(localPathIsForReplicatedData, subjects, { workloads: [name] })).violations
-      .length;
-
-  expect([await refusedWith("notes"), await refusedWith("other")]).toEqual([0, 1]);
 });
 
 describe("a download", () => {

@@ -17,12 +17,9 @@ import {
   stackRule,
   type Threshold,
 } from "./rule";
-import { isAdvisory } from "./ruleLevels";
-import { isDeployedUnchanged, reasonToGoOn } from "./tolerance";
-import { checkEach, known } from "./unknown";
+import { checkEach } from "./unknown";
 
 type Thresholds = Readonly<Record<string, Threshold>>;
-type Check<T> = (program: Program, settings: Settings<T>, report: Report) => void;
 
 /** Adds what the pack has assumed about the resource of a finding. */
 function withAssumptionsInActual(finding: Finding, { assumptions }: Contents): Finding {
@@ -41,75 +38,21 @@ function withSourceInFix(finding: Finding, { inputs }: Contents, generalFix: str
   return { ...finding, fix: `in the values or files of ${inside.subject}, ${fix}` };
 }
 
-/** The same resource with the same value. One check has written both, so their wording decides nothing. */
-const isSameViolation = (first: Finding, second: Finding): boolean =>
-  first.subject === second.subject && first.actual === second.actual;
-
 /**
- * Marks a finding that earlier releases did not have. They read only the resources as these have registered.
- *
- * @param earlier the findings of the same check on those resources
- */
-function comparedWith(earlier: readonly Finding[], finding: Finding, contents: Contents): Finding {
-  const { urn } = finding;
-  const sources = contents.inputs.filter(insideOf);
-  const source = sources.find((resource) => resource.urn === urn);
-
-  // The verdict on a chart can depend on its download, and a finding without a resource is a sum.
-  const isSumWithSources = urn === undefined && sources.length > 0;
-  const canVary = source !== undefined || isSumWithSources;
-  const mustNotStop = canVary && reasonToGoOn() !== undefined;
-  const wasFound = earlier.some((earlierFinding) => isSameViolation(earlierFinding, finding));
-  const isNew = finding.isNew === true || mustNotStop || !wasFound;
-
-  const isRendered = source !== undefined && insideOf(source)?.isRendered === true;
-  const byValues = isRendered ? earlier.filter((earlierFinding) => earlierFinding.urn === urn) : [];
-  return { ...finding, isNew, formerSubjects: byValues.map(({ subject }) => subject) };
-}
-
-/** What a check finds, as far as the values are known. */
-function findingsOf<T>(check: Check<T>, program: Program, settings: Settings<T>): Finding[] {
-  const findings: Finding[] = [];
-  known(() => {
-    check(program, settings, (finding) => {
-      findings.push(finding);
-    });
-  });
-  return findings;
-}
-
-/** Why a finding does not stop this run; undefined if it does. */
-function toleranceOf({ isNew, urn, isDeployed }: Finding): string | undefined {
-  if (!isNew) return undefined;
-  const reason = reasonToGoOn();
-  if (reason !== undefined) return reason;
-  const isUnchanged = isDeployed?.() === true || (urn !== undefined && isDeployedUnchanged(urn));
-  return isUnchanged ? "it is deployed and unchanged" : undefined;
-}
-
-/**
- * A rule on placement, volumes or cost. It reads the `programContents` at the end of the preview. What earlier
- * releases did not see stops only the deployment that would create it.
+ * A rule on placement, volumes or cost. It reads the `programContents` at the end of the preview.
+ * In a running cluster, its fix can need a move of data or a restart. So each finding offers a way to keep the value.
  */
 export function contentRule<T extends Thresholds>(
   texts: RuleTexts<T>,
-  check: Check<T>,
+  check: (program: Program, settings: Settings<T>, report: Report) => void,
 ): StackValidationPolicy {
   const ruleOn = (contents: Contents): StackValidationPolicy =>
     stackRule(texts, (resources, settings, report) => {
-      const registered = { inputs: programInputs.resources, resources };
-      // The second run of the check is needed only after a finding.
-      let earlier: readonly Finding[] | undefined;
-      const compared = (finding: Finding): Finding => {
-        if (contents.inputs === registered.inputs) return finding;
-        earlier ??= findingsOf(check, registered, settings);
-        return comparedWith(earlier, finding, contents);
-      };
       check({ inputs: contents.inputs, resources }, settings, (found) => {
-        const finding = withAssumptionsInActual(compared(found), contents);
+        const finding = withAssumptionsInActual(found, contents);
         report({
           ...withSourceInFix(finding, contents, texts.remediationSteps),
-          tolerance: () => (isAdvisory(texts) ? undefined : toleranceOf(finding)),
+          offersExemption: true,
         });
       });
     });
@@ -133,7 +76,10 @@ export function objectRule<T extends Thresholds>(
   check: (resource: ResourceValidationArgs, settings: Settings<T>, report: Report) => void,
 ): ResourceValidationPolicy & StackValidationPolicy {
   const beforeCreation = resourceRule(texts, (resource, settings, report) => {
-    if (!isOpaqueRelease(resource)) check(resource, settings, report);
+    if (isOpaqueRelease(resource)) return;
+    check(resource, settings, (finding) => {
+      report({ ...finding, offersExemption: true });
+    });
   });
   const atTheEnd = contentRule(texts, ({ inputs }, settings, report) => {
     checkEach(inputs.filter(isReadAtTheEnd), (resource) => {

@@ -45,6 +45,16 @@ export const expiredExemptions = new RunNotes<ExpiredExemption>();
 
 const today = (): string => new Date().toISOString().slice(0, 10);
 
+const offeredDays = 90;
+
+/** An item of `hybrid:policy.exemptions` that allows a finding, ready to paste. */
+export function offeredExemption(rule: string, resource: string): Exemption & { rule: string } {
+  const lastDay = new Date();
+  lastDay.setUTCDate(lastDay.getUTCDate() + offeredDays);
+  const expires = lastDay.toISOString().slice(0, 10);
+  return { rule, resource, reason: "accepted until it is fixed", expires };
+}
+
 export const isExpired = ({ expires }: Exemption, day: string): boolean => expires < day;
 
 /** Collects the expired exemptions of a rule. */

@@ -26,11 +26,11 @@ class ProgramInputs {
     this.#list = undefined;
   }
 
-  /** Whether a message is new in this run. */
-  public isNew(message: string): boolean {
-    const isNew = !this.#messages.has(message);
+  /** Whether this run has not had the message before. */
+  public isFirstReport(message: string): boolean {
+    const isFirst = !this.#messages.has(message);
     this.#messages.add(message);
-    return isNew;
+    return isFirst;
   }
 
   /** The resources as the SDK has passed them, by URN. */

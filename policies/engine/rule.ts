@@ -13,6 +13,7 @@ import {
   exemptionsSchema,
   isExempt,
   noteExpired,
+  offeredExemption,
   type SettingSchema,
 } from "./exemptions";
 import { stableSubject } from "./generatedNames";
@@ -21,19 +22,15 @@ import { noteUnknownSettings } from "./unknownSettings";
 import { named, shownResource } from "./namedResource";
 import { patchFix } from "./patchFix";
 import { programInputs } from "./program";
-import { RunNotes } from "./runNotes";
-import { offerLine, stackFileLine } from "./stackFileLine";
+import { isAdvisory } from "./ruleLevels";
+import { offerLine, policySettings } from "./stackFileLine";
 import { notingUnchecked } from "./uncheckedValues";
 import { withoutSecrets } from "./secretValues";
-import { type Violation, violationText } from "./violation";
+import { violationText } from "./violation";
 
 /** A violation: the resource, its value, and the expected value. */
 export interface Finding {
   readonly subject: string;
-  /** The subject in an earlier release. Exemptions may still name it. */
-  readonly formerSubject?: string;
-  /** The subjects of the findings by a chart's values, which this one replaces. Exemptions may still name all of them. */
-  readonly formerSubjects?: readonly string[];
   readonly actual: string;
   readonly expected: string;
   /** Resource that the engine shows the violation at. */
@@ -42,21 +39,9 @@ export interface Finding {
   readonly allowedBy?: Readonly<Record<string, Setting>> | undefined;
   /** Fix for this resource, in place of the rule's general one. */
   readonly fix?: string | undefined;
-  /** With any of these subjects, the finding is only an advisory of `volumes-are-counted`. */
-  readonly earlierVolumes?: readonly string[];
-  /** For a `contentRule`: earlier releases accepted this, so it stops only the deployment that would create it. */
-  readonly isNew?: boolean | undefined;
-  /** Whether the state has this fault although its resource changes. */
-  readonly isDeployed?: () => boolean;
-  /** Returns the reason, if the finding is only an advisory of `tolerated-violations-are-listed`. */
-  readonly tolerance?: () => string | undefined;
+  /** Without `allowedBy`, a refusal offers an exemption of the subject. */
+  readonly offersExemption?: boolean;
 }
-
-/** For `tolerated-violations-are-listed`. */
-export const toleratedViolations = new RunNotes<Violation & { readonly urn: string | undefined }>();
-
-/** For `volumes-are-counted`, which lists the last finding of each `limit`. */
-export const toleratedFindings = new RunNotes<Finding & { readonly limit: string }>();
 
 export type Report = (finding: Finding) => void;
 
@@ -116,63 +101,23 @@ function settingsFor<T extends Thresholds>({
   return (configured) => ({ ...defaults, ...settingsOfShape(rule), ...configured }) as Settings<T>;
 }
 
-/** An exemption names the subject, its former name, or all subjects that it replaces. */
-function isExempted(
-  { subject, formerSubject = subject, formerSubjects = [] }: Finding,
-  { exemptions = [] }: Exempting,
-): boolean {
-  const hasExemption = (name: string): boolean => isExempt(exemptions, name);
-  if (hasExemption(subject) || hasExemption(formerSubject)) return true;
-  return formerSubjects.length > 0 && formerSubjects.every(hasExemption);
-}
-
-/** The parts of a finding that are printed. */
-type ShownFinding = Pick<Finding, "subject" | "actual" | "expected" | "urn" | "allowedBy"> & {
-  readonly fix: string;
-};
-
-/** The finding with a stable subject, with the most specific fix, and without secrets. */
-function shownFinding(finding: Finding, texts: RuleTexts<Thresholds>, urn: string): ShownFinding {
+/** The text of a finding: with a stable subject, with the most specific fix, without secrets, and with its offer. */
+function messageOf(finding: Finding, texts: RuleTexts<Thresholds>, urn: string): string {
+  const { name: rule, remediationSteps } = texts;
   const subject = stableSubject(finding.subject);
-  const fix = patchFix(texts.name, urn) ?? finding.fix;
-  // Only what is printed is searched for secrets.
-  const { earlierVolumes: _volumes, formerSubjects: _subjects, ...printed } = finding;
-  const shown = withoutSecrets({ ...printed, subject, fix }, urn);
-  return { ...shown, fix: shown.fix ?? texts.remediationSteps };
-}
-
-const problemOf = ({ subject, actual, expected }: ShownFinding): string =>
-  `${subject}: ${actual}, expected ${expected}`;
-
-function noteEarlierVolumes(
-  rule: string,
-  { subject, actual, expected, allowedBy, fix }: ShownFinding,
-  earlierVolumes: readonly string[],
-  limit: string,
-): void {
-  toleratedFindings.note({
-    limit,
-    subject,
-    actual: `${actual} with the volumes of ${earlierVolumes.join(", ")}, which earlier releases did not count`,
-    expected,
-    fix: allowedBy ? `to keep them, write ${stackFileLine(rule, allowedBy)}` : fix,
-  });
-}
-
-function noteTolerated(rule: string, finding: ShownFinding, reason: string): void {
-  const { allowedBy, fix, urn } = finding;
-  const orKeep = allowedBy ? ` To keep it, write ${stackFileLine(rule, allowedBy)}` : "";
-  toleratedViolations.note({
-    problem: `${problemOf(finding)}. ${rule} does not refuse this, because ${reason}`,
-    fix: fix + orKeep,
+  const shown = withoutSecrets(
+    { ...finding, subject, fix: patchFix(rule, urn) ?? finding.fix },
     urn,
+  );
+  const text = violationText({
+    problem: `${shown.subject}: ${shown.actual}, expected ${shown.expected}`,
+    fix: shown.fix ?? remediationSteps,
   });
-}
-
-function messageOf(rule: string, finding: ShownFinding): string {
-  const { allowedBy, fix } = finding;
-  const offer = allowedBy === undefined ? "" : offerLine(rule, allowedBy);
-  return violationText({ problem: problemOf(finding), fix }) + offer;
+  if (shown.allowedBy !== undefined) return text + offerLine(policySettings(rule, shown.allowedBy));
+  // An exemption of a subject with a secret would print the secret.
+  const offersExemption = finding.offersExemption === true && shown.subject === subject;
+  if (!offersExemption || isAdvisory(texts)) return text;
+  return text + offerLine({ exemptions: [offeredExemption(rule, subject)] });
 }
 
 /** @param ownUrn the resource that a rule about single resources reads */
@@ -186,24 +131,12 @@ function reporter(
   noteExpired(name, configured);
   noteUnknownSettings(name, configured, Object.keys(thresholds));
   return (finding) => {
-    if (isExempted(finding, configured)) return;
-    const { earlierVolumes = [], tolerance, urn = ownUrn } = finding;
-    const shown = shownFinding(finding, texts, urn);
-
-    if (earlierVolumes.length > 0) {
-      const limit = ownUrn === "" ? shown.subject : name;
-      noteEarlierVolumes(name, shown, earlierVolumes, limit);
-      return;
-    }
-    const reason = tolerance?.();
-    if (reason !== undefined) {
-      noteTolerated(name, shown, reason);
-      return;
-    }
-    const message = messageOf(name, shown);
+    if (isExempt(configured.exemptions ?? [], finding.subject)) return;
+    const { urn = ownUrn } = finding;
+    const message = messageOf(finding, texts, urn);
     // An object of a YAML file registers with the file, and as a resource of its own.
     const isRepeated =
-      urn.includes("kubernetes:yaml") && !programInputs.isNew(`${name} ${message}`);
+      urn.includes("kubernetes:yaml") && !programInputs.isFirstReport(`${name} ${message}`);
     if (!isRepeated) report(message, finding.urn);
   };
 }

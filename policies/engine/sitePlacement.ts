@@ -69,7 +69,7 @@ export const isDriverOf = ({ chart = "" }: Workload, site: "vps" | "home"): bool
 export const anywhere = nameList("Names of workloads that may run at any site.");
 
 /** The site of a workload. */
-export interface Belonging extends Pick<Finding, "isNew" | "allowedBy"> {
+export interface Belonging extends Pick<Finding, "allowedBy"> {
   readonly site: string;
   /** Begins the message, such as "has 50 GiB on a VPS". */
   readonly reason?: string;
@@ -128,7 +128,7 @@ export function checkSite(
     if (belonging === undefined) return;
     const canBePlaced = isPlaceable || chart !== undefined;
     if (!canBePlaced) return;
-    const { site, reason, isNew } = belonging;
+    const { site, reason } = belonging;
     const name = stableName(workload.name);
     const elsewhere = possibleNodes(workload, program).filter((node) => node.site !== site);
     if (elsewhere.length === 0 || workloads.includes(name)) return;
@@ -139,7 +139,6 @@ export function checkSite(
       expected: `site ${site} only`,
       fix: fixFor(workload, site, program, resource),
       allowedBy: belonging.allowedBy ?? { workloads: [...workloads, name] },
-      isNew,
       urn: resource.urn,
     });
   };

@@ -10,13 +10,14 @@ import { enabledFeatures } from "../../config/model/features/enabled";
 import type { Features } from "../../config/model/features/feature";
 import { stackSchemaOf } from "../../config/sections/stackSchema";
 import { portText, publicPortsOf } from "../../config/model/apps/ports";
+import { findingNames } from "../../config/problems/findingNames";
 import { policySchema } from "../../config/sections/policy";
 import { parseSection } from "../../config/file/stackText";
 import { clusterPorts } from "../read/firewalls";
 import type { DeclaredFeature } from "./enabledFeatures";
 import { shortKeys } from "./stackFileLine";
 import { topologySettings } from "./topologySettings";
-import { formerRules, noteUnknownRules } from "./unknownSettings";
+import { noteUnknownRules } from "./unknownSettings";
 import { elementReaders, valueAt } from "../../config/base/values";
 
 /** The engine's configuration by whole key, each section as JSON text. */
@@ -122,6 +123,8 @@ export function rulesConfiguration(config: Config, features?: Features): PolicyP
     if (value !== undefined) set(rule, { [setting]: value });
   }
   for (const { rule, ...exemption } of policy.exemptions) {
+    // The program applies the exemptions of its own checks.
+    if (findingNames.some((name) => name === rule)) continue;
     const exemptions = (settings[rule]?.["exemptions"] ?? []) as readonly unknown[];
     set(rule, { exemptions: [...exemptions, exemption] });
   }
@@ -160,10 +163,7 @@ export function initialSettings(
   stack: string,
   features: Features,
 ): PolicyPackConfig {
-  // The engine rejects settings for a name that has no enforcement level.
-  const initial: PolicyPackConfig = Object.fromEntries(
-    formerRules.map((name) => [name, "disabled"]),
-  );
+  const initial: PolicyPackConfig = {};
   const settings = rulesConfiguration(config, features);
   noteUnknownRules(settings, rules, stack, features);
   for (const { name, enforcementLevel = "mandatory" } of rules) {

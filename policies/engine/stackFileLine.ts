@@ -21,8 +21,8 @@ export const shortKeys = [
 
 type Section = Readonly<Record<string, unknown>>;
 
-/** How an owner writes settings of a rule in the stack file, as a line of YAML. */
-export function stackFileLine(rule: string, settings: Section): string {
+/** How an owner writes settings of a rule in `hybrid:policy`. */
+export function policySettings(rule: string, settings: Section): Section {
   const policy: Record<string, unknown> = {};
   const rest: Record<string, unknown> = {};
   for (const [setting, value] of Object.entries(settings)) {
@@ -35,7 +35,7 @@ export function stackFileLine(rule: string, settings: Section): string {
     else policy[first] = { ...(policy[first] as Section | undefined), [second]: value };
   }
   if (Object.keys(rest).length > 0) policy["rules"] = { [rule]: rest };
-  return `${policyKey}: ${JSON.stringify(policy)}`;
+  return policy;
 }
 
 /*
@@ -44,9 +44,9 @@ export function stackFileLine(rule: string, settings: Section): string {
  */
 const offerPrefix = "\nTo allow it, write in the stack file: ";
 
-/** The last line of a violation that these settings allow. */
-export const offerLine = (rule: string, settings: Section): string =>
-  offerPrefix + stackFileLine(rule, settings);
+/** The last line of a violation that this part of `hybrid:policy` allows. */
+export const offerLine = (policy: Section): string =>
+  `${offerPrefix}${policyKey}: ${JSON.stringify(policy)}`;
 
 /** Separates a violation from the part of `hybrid:policy` that `offerLine` has added. */
 export function splitOffer(message: string): { readonly text: string; readonly offer?: Json } {

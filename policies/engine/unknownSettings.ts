@@ -1,21 +1,11 @@
 import type { Policies, PolicyPackConfig } from "@pulumi/policy";
 import type { Features } from "../../config/model/features/feature";
 import { nearest } from "../../config/base/nearest";
+import { findingNames } from "../../config/problems/findingNames";
 import { projectDirectory } from "../../config/base/root";
 import { readParsedStack, StackFileError } from "../../config/file/stackFile";
 import type { ParsedStackFile } from "../../config/file/parsedStackFile";
 import { elementReaders, valueAt, valueAtPath } from "../../config/base/values";
-
-/**
- * Removed rules of earlier releases. They checked constants of the program, which unit tests cover. Their names
- * stay valid in settings and exemptions.
- */
-export const formerRules: readonly string[] = [
-  "down-peer-bypass-is-decided",
-  "network-comes-first",
-  "secret-store-follows-vault",
-  "zones-follow-their-operator",
-];
 
 /** A name in the settings of the pack that has no effect, and the nearest name that has one. */
 interface UnknownName {
@@ -52,10 +42,12 @@ export function noteUnknownRules(
   stack: string,
   features?: Features,
 ): void {
-  const known = [...rules.map(({ name }) => name), ...formerRules];
+  const known = rules.map(({ name }) => name);
   const names = Object.entries(settings).flatMap(([name, configured]): UnknownName[] => {
     if (known.includes(name)) return [];
-    const suggestion = nearest(name, known);
+    // An exemption can also name a check of the program.
+    const isExempted = valueAt(configured, "exemptions") !== undefined;
+    const suggestion = nearest(name, isExempted ? [...known, ...findingNames] : known);
     const schema = rules.find((rule) => rule.name === suggestion)?.configSchema;
     const below =
       schema && typeof configured === "object"

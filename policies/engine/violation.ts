@@ -1,5 +1,5 @@
 /** What a rule reports, before it becomes text. */
-export interface Violation {
+interface Violation {
   /** What is wrong, without a final period. */
   readonly problem: string;
   readonly fix: string;

@@ -6,7 +6,7 @@ import { currentStack } from "../engine/currentStack";
 import { type Exempting, isExempt } from "../engine/exemptions";
 import { nameList } from "../engine/nameList";
 import { shownResource } from "../engine/namedResource";
-import { programVolumes, type Volumes } from "./volumes/programVolumes";
+import { programVolumes } from "./volumes/programVolumes";
 
 type Inputs = readonly ResourceValidationArgs[];
 
@@ -20,9 +20,9 @@ export const storageClasses = nameList(
 export const aboveCap = new WeakSet<Inputs>();
 
 export interface HetznerVolumes {
-  readonly claims: readonly Volumes[];
-  /** The number of volumes with some of the claims; by default with all. */
-  readonly totalOf: (some?: readonly Volumes[]) => number;
+  readonly total: number;
+  /** The number of those that Kubernetes creates for claims. */
+  readonly claimed: number;
   /** The resource that has registered last of those with a volume. */
   readonly last: ResourceValidationArgs | undefined;
   /** Throws if a value is unknown in this preview. */
@@ -47,9 +47,10 @@ export function hetznerVolumes(
   const claims = counted.filter(({ place, resource }) => place === "vps" && counts(resource));
   const direct = inputs.filter((resource) => resource.type === resourceType.volume).filter(counts);
   const owners = new Set([...direct, ...claims.map(({ resource }) => resource)]);
+  const claimed = sum(claims.map(({ count }) => count));
   return {
-    claims,
-    totalOf: (some = claims) => direct.length + sum(some.map(({ count }) => count)),
+    total: direct.length + claimed,
+    claimed,
     last: inputs.findLast((resource) => owners.has(resource)),
     requireAll,
   };

@@ -38,9 +38,9 @@ function ofConfig(owner: unknown): unknown {
 }
 
 function ofPostgres(spec: unknown): readonly ClaimSpec[] {
-  const common = { count: replicasIn(valueAt(spec, "instances")), newTo: "all" } as const;
+  const count = replicasIn(valueAt(spec, "instances"));
   const claim = (name: string, owner: unknown, key = "storage"): ClaimSpec => ({
-    ...common,
+    count,
     name,
     spec: ofStorage(valueAt(owner, key), "pvcTemplate", "storageClass"),
     classKey: `spec.${key}.storageClass`,
@@ -52,7 +52,7 @@ function ofPostgres(spec: unknown): readonly ClaimSpec[] {
     ...elementReaders(valueAt(spec, "tablespaces")).map((read) =>
       claim(`tablespace ${toText(valueAt(read(), "name"))}`, read()),
     ),
-    { ...common, name: "scratch", spec: scratch, isEphemeral: true },
+    { count, name: "scratch", spec: scratch, isEphemeral: true },
   ];
 }
 
@@ -61,16 +61,10 @@ const ofJob = (spec: unknown): readonly ClaimSpec[] =>
     name,
     count: 1,
     spec: valueAt(spec, name, "persistentVolumeClaim"),
-    newTo: "sites",
   }));
 
 const ofMaxScale = (spec: unknown): readonly ClaimSpec[] => [
-  {
-    name: "config",
-    count: replicasIn(valueAt(spec, "replicas")),
-    spec: ofConfig(spec),
-    newTo: "all",
-  },
+  { name: "config", count: replicasIn(valueAt(spec, "replicas")), spec: ofConfig(spec) },
 ];
 
 /** Of several kinds of storage, Prometheus Operator takes the first. */
@@ -79,7 +73,7 @@ function ofMonitoring(spec: unknown): readonly ClaimSpec[] {
   const scratch = at("ephemeral", "volumeClaimTemplate", "spec");
   const count = replicasIn(valueAt(spec, "replicas")) * replicasIn(valueAt(spec, "shards"));
   const claim = at("emptyDir") ? undefined : (scratch ?? at("volumeClaimTemplate", "spec"));
-  return [{ name: "data", count, spec: claim, isEphemeral: Boolean(scratch), newTo: "sites" }];
+  return [{ name: "data", count, spec: claim, isEphemeral: Boolean(scratch) }];
 }
 
 function ofMariaDb(spec: unknown): readonly ClaimSpec[] {
@@ -88,16 +82,9 @@ function ofMariaDb(spec: unknown): readonly ClaimSpec[] {
   const storage = stated === undefined ? {} : stated;
   const galera = valueAt(spec, "galera");
   const data = ofStorage(storage, "volumeClaimTemplate", "storageClassName");
-  const isShort = valueAt(storage, "volumeClaimTemplate") === undefined;
-  const newTo = "all" as const;
   return [
-    {
-      name: "storage",
-      count,
-      spec: valueAt(storage, "ephemeral") !== true && data,
-      ...(!isShort && { newTo }),
-    },
-    { name: "galera", count, spec: valueAt(galera, "enabled") && ofConfig(galera), newTo },
+    { name: "storage", count, spec: valueAt(storage, "ephemeral") !== true && data },
+    { name: "galera", count, spec: valueAt(galera, "enabled") && ofConfig(galera) },
     ...(valueAt(spec, "maxScale", "enabled") ? ofMaxScale(valueAt(spec, "maxScale")) : []),
     ...ofJob(valueAt(spec, "bootstrapFrom")),
     ...elementReaders(valueAt(spec, "volumes")).map((read) => ({
@@ -105,7 +92,6 @@ function ofMariaDb(spec: unknown): readonly ClaimSpec[] {
       count,
       spec: valueAt(read(), "ephemeral", "volumeClaimTemplate"),
       isEphemeral: true,
-      newTo,
     })),
   ];
 }

@@ -31,7 +31,7 @@ export function eachClaim(
         const { name, subject, object } = manifest;
         visit({
           name,
-          ...specOfClaim(object),
+          spec: specOfClaim(object),
           count: 1,
           subject,
           urn,
@@ -76,7 +76,7 @@ export function mountedClaims(
   };
   return names.map((name) => {
     const claim = made.find((candidate) => candidate.name === name && isInSameNamespace(candidate));
-    return { name, spec: claim && specOfClaim(claim.object).spec };
+    return { name, spec: claim && specOfClaim(claim.object) };
   });
 }
 

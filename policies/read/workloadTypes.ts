@@ -41,6 +41,4 @@ export interface ClaimSpec {
   readonly classKey?: string;
   /** Each new pod gets a new one. */
   readonly isEphemeral?: boolean;
-  /** The limits for which 0.5.0 did not count it in full: those of the sites, or also those of Hetzner. */
-  readonly newTo?: "sites" | "all" | undefined;
 }

@@ -13,12 +13,12 @@ import type { ClaimSpec, Workload } from "./workloadTypes";
 
 export type { ClaimSpec, Workload };
 
-/** The spec of a claim or of its template. The former annotation for the class still has precedence. */
-export function specOfClaim(claim: unknown): Pick<ClaimSpec, "spec" | "newTo"> {
+/** The spec of a claim or of its template. Kubernetes prefers the deprecated annotation for the class. */
+export function specOfClaim(claim: unknown): unknown {
   const [spec, key] = [valueAt(claim, "spec"), "volume.beta.kubernetes.io/storage-class"];
   const storageClassName = known(() => valueAt(claim, "metadata", "annotations", key))?.value;
-  if (storageClassName === undefined || !isRecord(spec)) return { spec };
-  return { spec: { ...spec, storageClassName }, newTo: "all" };
+  if (storageClassName === undefined || !isRecord(spec)) return spec;
+  return { ...spec, storageClassName };
 }
 
 /** Path of the pod template by kind. */
@@ -43,20 +43,14 @@ function claimTemplates(
     ...elementReaders(valueAt(spec, "volumeClaimTemplates")).map((read) => () => {
       const template = read();
       const name = String(valueAt(template, "metadata", "name"));
-      claims.push({ name, ...specOfClaim(template), count: count() });
+      claims.push({ name, spec: specOfClaim(template), count: count() });
     }),
     ...elementReaders(valueAt(podSpec, "volumes")).map((read) => () => {
       const volume = read();
       const claim = valueAt(volume, "ephemeral", "volumeClaimTemplate");
       if (claim === undefined) return;
       const name = String(valueAt(volume, "name"));
-      claims.push({
-        name,
-        newTo: "sites",
-        ...specOfClaim(claim),
-        count: count(),
-        isEphemeral: true,
-      });
+      claims.push({ name, spec: specOfClaim(claim), count: count(), isEphemeral: true });
     }),
   ]);
   return claims;
@@ -165,12 +159,11 @@ function chartClaims(release: Release, workload: VisibleWorkload): readonly Clai
     accessModes: () => ["ReadWriteOnce"],
     resources: () => ({ requests: { storage: release.value(claim.size) ?? claim.defaultSize } }),
   });
-  const statesSize = known(() => release.value(claim.size))?.value !== undefined;
   const count = replicas
     ? chartReplicas(release, workload)
     : replicasIn(firstOf(release, placementPaths, "replicas"));
   const classKey = `values.${claim.storageClass}`;
-  return [{ name: "data", spec, count, classKey, newTo: statesSize ? undefined : "all" }];
+  return [{ name: "data", spec, count, classKey }];
 }
 
 function ofChart(release: Release, workload: VisibleWorkload): Workload[] {

@@ -48,7 +48,6 @@ import { serversBootWithoutUserData } from "./nodes/serversBootWithoutUserData";
 import { serversKeepTheirMachine } from "./nodes/serversKeepTheirMachine";
 import { systemDisksAreNotBackedUp } from "./nodes/systemDisksAreNotBackedUp";
 import { exemptionsAreCurrent } from "./pack/exemptionsAreCurrent";
-import { toleratedViolationsAreListed } from "./pack/toleratedViolationsAreListed";
 import { uncheckedValuesAreListed } from "./pack/uncheckedValuesAreListed";
 import { controlPlanesAreSplitOverSites } from "./placement/controlPlanesAreSplitOverSites";
 import { criticalServicesStayOnVps } from "./placement/criticalServicesStayOnVps";
@@ -193,7 +192,6 @@ export const rulesWith = (ofFeatures: Policies): Policies => [
   monthlyCostIsWithinBudget,
   // After the budget rule, whose settings it uses.
   monthlyCostIsShown,
-  // After the limits, whose tolerated findings it reports.
   volumesAreCounted,
   identitiesOutliveTheCluster,
   vaultKeepsOneStorage,
@@ -203,7 +201,6 @@ export const rulesWith = (ofFeatures: Policies): Policies => [
   ...ofFeatures,
   // Last, because they report the notes of all other rules.
   exemptionsAreCurrent,
-  toleratedViolationsAreListed,
   uncheckedValuesAreListed,
 ];
 

@@ -79,7 +79,7 @@ it("the offline verdict names what overrides change, and refuses what is fatal w
   }
 });
 
-it("a preview of a deployed stack names only what is new, and tolerates the deployed fault", async () => {
+it("a preview of a deployed stack names only what is new, and refuses the deployed fault", async () => {
   const release = "b0135dea-machine";
   const { deployment } = JSON.parse(recordedText(release, "state.json")) as ExportedState;
   const bypass = { apiVersion: "v1alpha1", kind: "KubeSpanConfig", allowDownPeerBypass: false };
@@ -117,6 +117,6 @@ it("a preview of a deployed stack names only what is new, and tolerates the depl
       "hybrid:talosPatches.all[1]: cluster.proxy.disabled replaces true",
     ],
   );
-  expect(stdout).toContain(`${rule} does not refuse this, because it is deployed`);
-  expect(code).toBe(0);
+  expect(stdout).toContain(`{"rule":"${rule}","resource":"release 'cilium' envoy.`);
+  expect(code).not.toBe(0);
 });

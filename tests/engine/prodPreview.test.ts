@@ -30,8 +30,7 @@ beforeAll(async () => {
   trap = await proxyTrap();
   const configuration = path.join(temporary, "policies.json");
   const onlyTheMesh = { "open-ports-are-allowlisted": { publicPorts: ["51820/udp"] } };
-  const formerRule = { "network-comes-first": { exemptions: [] } };
-  writeFileSync(configuration, JSON.stringify({ ...formerRule, ...onlyTheMesh }));
+  writeFileSync(configuration, JSON.stringify(onlyTheMesh));
   // MAKE=true skips the build, which has run before the tests.
   shown = await finished(
     "make",

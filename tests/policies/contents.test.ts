@@ -1,11 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { recoveryVariable } from "../../config/base/pulumi/recoveryRun";
-import { replaceVariable } from "../../config/base/pulumi/replaceRun";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
-import { restoreVariable } from "../../config/base/pulumi/restoreRun";
-import { upgradeVariable } from "../../config/deployed/state/upgradeRun";
 import { setCurrentStack } from "../../policies/engine/currentStack";
 import { rulesConfiguration } from "../../policies/engine/stackConfiguration";
 import { loadBalancersAreServed } from "../../policies/rules/network/loadBalancersAreServed";
@@ -30,7 +26,7 @@ import {
 /* What the rules on placement, volumes and cost see without Helm and kubectl. `lab/tests/packContents.test.ts` has the rest. */
 
 const [critical, heavy] = ["critical-services-stay-on-vps", "heavy-services-stay-at-home"];
-const [capped, tolerated] = ["hetzner-volumes-are-capped", "tolerated-violations-are-listed"];
+const capped = "hetzner-volumes-are-capped";
 const hetzner = (size: string): unknown => claimSpec("hcloud-volumes", size);
 const running = (image: string, ...args: readonly string[]) => ({
   containers: [{ name: "main", image, args }],
@@ -315,60 +311,36 @@ describe("a chart of the catalogue that cannot be rendered", () => {
   });
 });
 
-describe("a finding that earlier releases did not have", () => {
+describe("a violation", () => {
   const login = deployment("login", { ...authentik, ...onSite("home") });
   const builder = server("builder", { serverType: "ccx63", location: "hil" });
   const galera = mariaDb({ affinity: avoiding({ labelSelector: { matchLabels: { a: "b" } } }) });
+  const persistence = { enabled: true, storageClass: "hcloud-volumes", size: "100Gi" };
   const cases = [
     [critical, [login]],
     ["monthly-cost-is-within-budget", [builder]],
     ["quorum-members-are-kept-apart", [...compliantCluster, galera]],
+    ["claims-per-site-are-bounded", [release("notes", { persistence })]],
   ] as const;
 
-  it.each(cases)("of %s is an advisory while it is deployed and unchanged", async (rule, all) => {
+  it.each(cases)("of %s is refused although it is deployed", async (rule, all) => {
+    stackWith(all);
     expect(refusing(await messagesOn(all))).toContain(rule);
-    stackWith(all);
-    const messages = await messagesOn(all);
-
-    expect(refusing(messages)).not.toContain(rule);
-    expect(messages[tolerated]).toEqual([
-      expect.stringContaining(`${rule} does not refuse this, because it is deployed and unchanged`),
-    ]);
   });
 
-  it("is refused after a change", async () => {
-    stackWith([
-      deployment("login", { ...authentik, ...onSite("vps") }),
-      server("builder", { serverType: "ccx53", location: "hil" }),
-    ]);
-    expect(refusing(await messagesOn([login, builder]))).toEqual([critical, cases[1][0]]);
-  });
-
-  it.each([
-    { [restoreVariable]: "true" },
-    { [recoveryVariable]: "true" },
-    { [replaceVariable]: "vps-0" },
-    { [upgradeVariable]: "{}" },
-  ])("stops no run with %j", async (variables) => {
-    jest.replaceProperty(process, "env", { ...process.env, ...variables });
-    const messages = await messagesOn([login, builder]);
-
-    expect(refusing(messages)).toEqual([]);
-    expect(messages[tolerated]).toHaveLength(2);
-  });
-
-  it("does not fail an update at its end, and neither does a chart that has not arrived", async () => {
-    const persistence = { enabled: true, storageClass: "hcloud-volumes", size: "100Gi" };
-    const all = [login, builder, release("notes", { persistence })];
-    expect(refusing(await messagesOn(all))).toHaveLength(3);
+  it.each(cases)("of %s is refused at the end of an update", async (rule, all) => {
     stackWith([], true);
-    expect(refusing(await messagesOn(all))).toEqual([]);
+    expect(refusing(await messagesOn(all))).toContain(rule);
   });
 
-  it("is no excuse for a deployed violation that they had", async () => {
-    const all = [release("authentik", { global: onSite("home") })];
-    stackWith(all);
-    expect(refusing(await messagesOn(all))).toEqual([critical]);
+  it.each(cases)("of %s passes with what its message offers", async (rule, all) => {
+    const [message = ""] = (await messagesOn(all))[rule] ?? [];
+    expect(await messagesOn(all, offeredIn(message))).not.toHaveProperty(rule);
+  });
+
+  it("of an advisory rule offers no exemption", async () => {
+    const messages = await messagesOn([release("notes", { persistence })]);
+    expect(messages["volumes-are-counted"]?.map(offeredIn)).toEqual([undefined]);
   });
 });
 

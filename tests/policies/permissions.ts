@@ -1,11 +1,11 @@
 import { rulesConfiguration } from "../../policies/engine/stackConfiguration";
-import { policyKey, stackFileLine } from "../../policies/engine/stackFileLine";
+import { offerLine, policyKey, policySettings } from "../../policies/engine/stackFileLine";
 
 const lead = "\nTo allow it, write in the stack file: ";
 
 /** End of a message that offers settings. */
 export const toAllow = (rule: string, settings: Readonly<Record<string, unknown>>): string =>
-  lead + stackFileLine(rule, settings);
+  offerLine(policySettings(rule, settings));
 
 /** The settings that a message offers, by rule, as the stack file would set them. */
 export function offeredIn(message: string): Readonly<Record<string, object>> | undefined {

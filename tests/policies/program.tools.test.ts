@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { rules as allRules } from "../../policies/rules";
+import { rules } from "../../policies/rules";
 import { root } from "../support/engine";
 import { type Subject, unknown, urnOf } from "../support/violationsOf";
 import { EngineAnalysis } from "./engineAnalysis";
@@ -15,9 +15,6 @@ import { readsOf, verdictWithout } from "./mutation/reads";
 import { mutationTable } from "./mutation/table";
 import { verdictOf } from "./mutation/verdicts";
 import { recordedProgram } from "./recordedProgram";
-
-/** No fault of a program shows the one rule that needs a state. `contents.test.ts` tests it. */
-const rules = allRules.filter(({ name }) => name !== "tolerated-violations-are-listed");
 
 /** Fewest faults that the test must try. */
 const fewestCases = 200;

@@ -5,7 +5,6 @@ import { rulePage, withRuleTables } from "../../cli/schema/ruleTable";
 import type { Features } from "../../config/model/features/feature";
 import { root } from "../../config/base/root";
 import { features } from "../../features";
-import { formerRules } from "../../policies/engine/unknownSettings";
 import { rules } from "../../policies/rules";
 
 const readme = readFileSync(path.join(root, rulePage), "utf8");
@@ -13,10 +12,6 @@ const readme = readFileSync(path.join(root, rulePage), "utf8");
 describe("the pack's README", () => {
   it("equals the output of 'make schema'", () => {
     expect(readme).toBe(withRuleTables(features));
-  });
-
-  it("names the rules of earlier releases", () => {
-    expect(formerRules.filter((name) => !readme.includes(`\`${name}\``))).toEqual([]);
   });
 });
 

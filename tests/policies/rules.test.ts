@@ -17,11 +17,7 @@ const files = new Map(
 );
 
 /** Rules without exemptions. */
-const speaking = [
-  "exemptions-are-current",
-  "tolerated-violations-are-listed",
-  "unchecked-values-are-listed",
-];
+const speaking = ["exemptions-are-current", "unchecked-values-are-listed"];
 
 /** "kube-span-is-enabled" is the rule of kubeSpanIsEnabled.ts. */
 const fileOf = (name: string): string =>
@@ -74,7 +70,6 @@ describe("the pack's rules", () => {
       "rejected-storage-is-absent",
       "routes-stay-loadable",
       "sites-are-required-not-preferred",
-      "tolerated-violations-are-listed",
       "unchecked-values-are-listed",
       "volumes-are-counted",
       "vps-has-one-database",

@@ -6,10 +6,9 @@ import {
 } from "@pulumi/pulumi/proto/analyzer_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import { rulesConfiguration } from "../../policies/engine/stackConfiguration";
-import { stackFileLine } from "../../policies/engine/stackFileLine";
+import { offerLine, policySettings } from "../../policies/engine/stackFileLine";
 import { answer } from "./packCalls";
 import { type PackProcess, startPack } from "./packProcess";
-import { formerRules } from "../../policies/engine/unknownSettings";
 
 const section = (policy: unknown) => ({ "hybrid:policy": JSON.stringify(policy) });
 const exemption = { resource: "node 'a'", reason: "replaced in March", expires: "2999-03-01" };
@@ -75,7 +74,8 @@ describe("the settings of the rules", () => {
 
   it("can be parsed from the line that a message suggests", () => {
     const settings = { budgetEuros: 171, vpsBudgetEuros: 171, homeEuros: 5 };
-    const line = stackFileLine("monthly-cost-is-within-budget", settings);
+    const offer = offerLine(policySettings("monthly-cost-is-within-budget", settings));
+    const line = offer.slice(offer.indexOf("hybrid:policy: "));
 
     expect(line).toBe(
       'hybrid:policy: {"budget":{"totalEuros":171,"vpsEuros":171},"rules":{"monthly-cost-is-within-budget":{"homeEuros":5}}}',
@@ -100,7 +100,6 @@ describe("the running pack", () => {
     );
     const found: unknown[][] = [];
     info.getInitialconfigMap().forEach((own, rule) => {
-      if (formerRules.includes(rule)) return;
       found.push([rule, own.getEnforcementlevel(), own.getProperties()?.toJavaScript()]);
     });
     return found.sort();

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parseStackFile } from "../../config/file/stackText";
+import { findingNames } from "../../config/problems/findingNames";
 import { openPortsAreAllowlisted } from "../../policies/rules/network/openPortsAreAllowlisted";
 import { serversAreAsAgreed } from "../../policies/rules/nodes/serversAreAsAgreed";
 import { rulesConfiguration } from "../../policies/engine/stackConfiguration";
@@ -39,6 +40,18 @@ it("names each line of a misspelt policy, and of a misspelt setting below it", (
     "in line 5 of Pulumi.mine.yaml, write 'backups'",
   ]);
   expect(fixesIn(text.replaceAll("agred", "agreed").replace("backup", "backups"))).toEqual([]);
+});
+
+it("leaves the exemption of a check to the program, and suggests its name", () => {
+  const [name] = findingNames;
+  const exempting = (rule: string): string => `config:
+  hybrid:policy:
+    exemptions: [{ rule: ${rule}, resource: a, reason: replaced in March, expires: 2999-03-01 }]
+`;
+  expect(fixesIn(exempting(name))).toEqual([]);
+  expect(fixesIn(exempting(`${name}x`))).toEqual([
+    `in line 3 of Pulumi.mine.yaml, write '${name}'`,
+  ]);
 });
 
 it("does not suggest a key that the map already has", () => {

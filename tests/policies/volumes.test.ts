@@ -1,12 +1,8 @@
-import { restoreVariable } from "../../config/base/pulumi/restoreRun";
 import type { StatedVolumes } from "../../config/sections/policy";
-import type { StateResource } from "../../config/base/pulumi/state";
 import { setCurrentStack } from "../../policies/engine/currentStack";
 import { programVolumes } from "../../policies/read/volumes/programVolumes";
 import { storedResource } from "../../policies/read/volumes/storedResource";
 import { rules } from "../../policies/rules";
-import { monthlyCostIsWithinBudget } from "../../policies/rules/cost/monthlyCostIsWithinBudget";
-import { volumesAreCounted } from "../../policies/rules/storage/volumesAreCounted";
 import { type Subject, urnOf, violationsOf } from "../support/violationsOf";
 import { documentedWays, kubernetesWays, waySet } from "../support/volumeWays";
 import { manifest, release } from "./subjects";
@@ -21,16 +17,8 @@ const limits = [
   "monthly-cost-is-within-budget",
 ];
 
-async function preview(
-  own: readonly Subject[],
-  deployed: readonly Subject[] | "unreadable" = [],
-  statedVolumes: readonly StatedVolumes[] = [],
-) {
-  const state =
-    deployed === "unreadable"
-      ? undefined
-      : [driver, ...deployed].map((subject) => ({ ...subject, urn: urnOf(subject) }));
-  setCurrentStack({ statedVolumes, deployed: () => state as unknown as readonly StateResource[] });
+async function preview(own: readonly Subject[], statedVolumes: readonly StatedVolumes[] = []) {
+  setCurrentStack({ statedVolumes, deployed: () => [] });
   const texts = new Map<string, string>();
   for (const rule of rules.filter(({ name }) => /volumes|claims-per|cost/.test(name)))
     texts.set(rule.name, (await violationsOf(rule, [driver, ...own])).violations.join("\n"));
@@ -86,23 +74,22 @@ describe("the reader of claims", () => {
       { resource: "release 'other'", count: 2, sizeGiB: 10 },
       { resource: "StatefulSet 'default/store'", count: 0 },
     ];
-    const { cost, advice } = await preview([release("other"), waySet("store", 1, 10)], [], stated);
+    const { cost, advice } = await preview([release("other"), waySet("store", 1, 10)], stated);
     expect(cost).toContain("cost: 1.72 EUR");
     expect(advice).toMatch(/^StatefulSet 'default\/store': has an entry .* without an effect.*$/);
   });
 
-  it("refuses stated volumes above a limit, unless their resource is deployed", async () => {
+  it("refuses stated volumes above a limit", async () => {
     const [own, stated] = [
       [release("other")],
       [{ resource: "release 'other'", count: 4, sizeGiB: 100 }],
     ];
-    expect((await preview(own, [], stated)).refused).toEqual(limits);
-    expect((await preview(own, own, stated)).refused).toEqual([]);
+    expect((await preview(own, stated)).refused).toEqual(limits);
   });
 
   it("keeps a claim with a class that a statement omits", async () => {
     const own = release("other", { persistence: { ...named, size: "1000Gi" } });
-    const { cost, advice } = await preview([own], [], [{ resource: "release 'other'", count: 0 }]);
+    const { cost, advice } = await preview([own], [{ resource: "release 'other'", count: 0 }]);
     expect(cost).toContain("at least 57.20 EUR");
     expect(advice).toContain("requests more than is stated");
   });
@@ -110,7 +97,6 @@ describe("the reader of claims", () => {
 
 describe("five claims of 1,000 GiB", () => {
   const store = waySet("store", 5, 1_000);
-  afterEach(() => Reflect.deleteProperty(process.env, restoreVariable));
 
   it("get the same refusal with and without their class", async () => {
     const { refused, texts } = await preview([store]);
@@ -119,69 +105,8 @@ describe("five claims of 1,000 GiB", () => {
     expect(texts).toEqual((await preview([waySet("store", 5, 1_000, named)])).texts);
   });
 
-  it.each([{}, named])(
-    "stop no further small claim with %j once they are deployed",
-    async (more) => {
-      const { refused, advice } = await preview([store, waySet("small", 1, 10, more)], [store]);
-      expect(refused).toEqual([]);
-      expect(advice).toMatch(
-        /286\.57 EUR with the volumes of StatefulSet 'default\/store'.*"storageEuros":287/,
-      );
-    },
-  );
-
-  it.each([
-    ["more replicas", [waySet("store", 6, 1_000)]],
-    ["a larger size", [waySet("store", 5, 1_001)]],
-    ["a second set", [store, waySet("second", 5, 1_000)]],
-  ])("excuse not %s", async (_what, own) => {
-    expect((await preview(own, [store])).refused).toEqual(limits);
-  });
-
-  it("stay refused with their class, which earlier releases counted", async () => {
-    const own = [waySet("store", 5, 1_000, named)];
-    expect((await preview(own, own)).refused).toEqual(limits);
-  });
-
-  it("cannot be reached in steps that each fit", async () => {
-    const first = waySet("first", 3, 10);
-    expect((await preview([first, waySet("second", 3, 10)], [first])).refused).toEqual(limits);
-  });
-
-  it("stop no claim that registers between them", async () => {
-    const [first, last] = [waySet("first", 3, 1_000), waySet("last", 2, 1_000)];
-    expect((await preview([first, waySet("small", 1, 10), last], [first, last])).refused).toEqual(
-      [],
-    );
-  });
-
-  it("get one advisory for each of two equal budgets", async () => {
-    const config = { budgetEuros: 100, storageBudgetEuros: 100, vpsBudgetEuros: 1_000 };
-    await preview([store], [store]);
-    await violationsOf(monthlyCostIsWithinBudget, [driver, store], config);
-    const { violations } = await violationsOf(volumesAreCounted, [driver, store]);
-    expect(violations.map((violation) => violation.split(":")[0])).toEqual([
-      "monthly cost",
-      "monthly cost of storage",
-    ]);
-  });
-
-  it("are refused with the cause if the state cannot be exported", async () => {
-    const { refused, advice } = await preview([store], "unreadable");
-    expect(refused).toEqual(limits);
-    expect(advice).toMatch(/^the state: cannot be exported, so deployed claims count as new.*$/);
-    expect((await preview([store])).advice).toBe("");
-  });
-
-  it("stop no restore", async () => {
-    process.env[restoreVariable] = "true";
-    expect((await preview([store])).refused).toEqual([]);
-  });
-
-  it("refuse no stack file", async () => {
+  it("are refused also if the stack file requests them", async () => {
     const parent = { type: "hybrid:secrets:Vault", name: "vault" };
-    const { refused, advice } = await preview([{ ...store, parent }]);
-    expect(refused).toEqual([]);
-    expect(advice).toContain("286.00 EUR");
+    expect((await preview([{ ...store, parent }])).refused).toEqual(limits);
   });
 });

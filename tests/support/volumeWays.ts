@@ -253,7 +253,11 @@ export const documentedWays: readonly VolumeWay[] = [
     [],
     release("redis", { global: { storageClass: "local-path" }, persistence: { size: "8Gi" } }),
   ),
-  open("shared-claim", [8], release("other", { replicaCount: 4, persistence: { size: "8Gi" } })),
+  open(
+    "guessed-replicas",
+    [8, 8, 8, 8],
+    release("other", { replicaCount: 4, persistence: { size: "8Gi" } }),
+  ),
   open("empty-dir", [], release("other", { persistence: { type: "emptyDir", size: "8Gi" } })),
   open("foreign-patch", [], custom("apps/v1", "StatefulSetPatch", { replicas: 9 })),
   open("other-chart", [8], release("nextcloud", { persistence: { enabled: true, size: "8Gi" } })),

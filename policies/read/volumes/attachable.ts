@@ -27,7 +27,7 @@ export function attachable(
 
 /** The fix for more volumes than the nodes of a site can attach. */
 export const moreAttachments = (attachments: number): string =>
-  `request fewer volumes, or add a worker to the site: its nodes attach ${attachments}.`;
+  `request fewer volumes, or add a worker to the site: its nodes attach ${attachments}. With a higher limit alone, further pods stay pending.`;
 
 /** The first fix for too much at Hetzner, if a node at home runs workloads. */
 export function moveHome(inputs: readonly ResourceValidationArgs[]): string {

@@ -78,7 +78,7 @@ function withChange<Entry extends Requester>(
   const changed: Requester = { subject: target.subject, requests: [], doubts: [] };
   addObject(changed, object);
   const byName = new Map<string, Request>(
-    changed.requests.map((request) => [request.name, { ...request, newTo: "all" }]),
+    changed.requests.map((request) => [request.name, request]),
   );
   if (isAutoscaler && byName.size > 0) changed.doubts.push(autoscaled);
   return { ...target, object, requests: [...byName.values()], doubts: changed.doubts };

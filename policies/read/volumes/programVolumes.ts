@@ -32,19 +32,6 @@ export interface ProgramVolumes {
   readonly requireAll: () => void;
 }
 
-/** Earlier releases did not count the claims inside of a chart or a directory, nor those in the values of a `Chart`. */
-function requestersInside(
-  resource: ResourceValidationArgs,
-  isRendered: boolean,
-): readonly Requester[] {
-  const { all } = requestersOf(resource);
-  if (!isRendered && resource.type === resourceType.release) return all;
-  return all.map((requester) => ({
-    ...requester,
-    requests: requester.requests.map((request) => ({ ...request, newTo: "all" })),
-  }));
-}
-
 /** An entry of `hybrid:policy.volumes` lists the volumes of all objects of a chart. */
 function asOneIfStated(
   subject: string,
@@ -70,7 +57,7 @@ function requestersAt(
   const { type, urn, props } = resource;
   const inside = insideOf(resource);
   if (inside) {
-    return asOneIfStated(inside.subject, requestersInside(resource, inside.isRendered), stated);
+    return asOneIfStated(inside.subject, requestersOf(resource).all, stated);
   }
   if (!isBundle(resource)) return requestersOf(resource).all;
   if (registeredChildren(urn, resources).length > 0) return [];
@@ -163,9 +150,7 @@ function resolve(requester: ProgramRequester, { classes, requesters }: Surroundi
       doubts.push({ reason: "the size of a claim is unknown", storageClass, isOfSize: true });
     }
     const count = request.count - adoptedBy(requester, request, requesters);
-    const newTo = usesDefault ? "all" : request.newTo;
-    if (count > 0)
-      counted.push({ ...request, subject, resource, storageClass, place, count, newTo });
+    if (count > 0) counted.push({ ...request, subject, resource, storageClass, place, count });
   }
   return { counted, doubts: openDoubts(requester, doubts, classes) };
 }
@@ -182,12 +167,10 @@ function asStated(
   if (statedGib < requestedGib) {
     return { ...requester, doubts: [{ reason: "it requests more than is stated" }] };
   }
-  const newTo = withClass.length > 0 ? "sites" : "all";
   const requests = entries
     .filter(({ count }) => count > 0)
     .map(({ count, sizeGiB, storageClass = defaultClass }): Request => ({
       name: "",
-      newTo,
       count,
       gib: sizeGiB,
       storageClass,

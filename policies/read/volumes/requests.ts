@@ -12,7 +12,7 @@ import { unreadInObject, unreadInResource } from "../unreadSources";
 import { type ClaimSpec, eachWorkload, manifestWorkloads, specOfClaim } from "../workloads";
 
 /** Equal claims. */
-export interface Request extends Pick<ClaimSpec, "name" | "count" | "newTo"> {
+export interface Request extends Pick<ClaimSpec, "name" | "count"> {
   /** Undefined for the default class. */
   readonly storageClass: string | undefined;
   /** Of one claim; undefined if it is unknown. */
@@ -44,10 +44,10 @@ export const isChange = ({ object }: Requester): boolean =>
 
 function addClaims({ requests, doubts }: Requester, claims: readonly ClaimSpec[]): void {
   collectUnknowns(
-    claims.map(({ name, spec, count, newTo, isEphemeral }) => () => {
+    claims.map(({ name, spec, count, isEphemeral }) => () => {
       const storageClass = requestedClass(spec);
       if (storageClass === "" || count === 0) return;
-      requests.push({ name, count, newTo, storageClass, gib: known(() => gibOf(spec))?.value });
+      requests.push({ name, count, storageClass, gib: known(() => gibOf(spec))?.value });
       if (isEphemeral) doubts.push({ reason: "each new pod gets another volume", storageClass });
     }),
   );
@@ -84,9 +84,8 @@ function guessedRequest(
     ownClass ?? [read("className"), ...globalClasses].map(textOrEmpty).find(Boolean);
   // By convention, "-" selects no class.
   if (storageClass === "-") return undefined;
-  // The replicas can share a claim. One that names its class keeps the count of earlier releases.
-  if (ownClass === undefined) return { name: path, gib, storageClass, count: 1, newTo: "all" };
-  return { name: path, gib, storageClass, count: replicas, newTo: "sites" };
+  // A volume with a limit or a price has one writer, so each replica needs its own.
+  return { name: path, gib, storageClass, count: replicas };
 }
 
 /**
@@ -123,7 +122,7 @@ function tenantSetting(
 
 function claimsOf(manifest: KubernetesObject): readonly ClaimSpec[] {
   if (manifest.kind === "PersistentVolumeClaim") {
-    return [{ name: "", count: 1, ...specOfClaim(manifest.object) }];
+    return [{ name: "", count: 1, spec: specOfClaim(manifest.object) }];
   }
   // The count needs no name, which can be unknown.
   const unnamed = Object.create(manifest, { name: { value: "" } }) as KubernetesObject;

@@ -5,11 +5,9 @@ import { type Bill, totalEuros } from "../../../config/model/cost/bill";
 import { ofSite, ofStorage, shownEuros, sites } from "../../read/costSummary";
 import { costThresholds, noteCostSettings } from "../../engine/costSettings";
 import { costItemsOf, isWholeCost, type ProgramCost, programCost } from "../../read/programCost";
-import { earlierVolumes } from "../../read/volumes/earlierVolumes";
 import { contentRule } from "../../engine/contentRule";
 import type { Program, Report, Settings } from "../../engine/rule";
 import { unchecked } from "../../engine/unknown";
-import type { Volumes } from "../../read/volumes/programVolumes";
 
 /** Tolerance for rounding errors. */
 const toleranceEuros = 1e-6;
@@ -54,7 +52,6 @@ function requirePrice(resource: PolicyResource, own: OwnCosts, report: Report): 
         ? "set its `location`."
         : `write its price in hybrid:policy of the stack file: serverEuros: {${key}: <EUR a month, net>}`,
     urn: resource.urn,
-    isNew: true,
   });
 }
 
@@ -64,16 +61,13 @@ function checkBudgets(
   settings: Budgets,
   report: Report,
 ): void {
-  const { bill, volumes } = cost;
+  const { bill } = cost;
   const exceeded = parts.filter((part) => exceeds(bill, part, settings));
   // All limits together, because the total contains the others.
   const allowedBy = Object.fromEntries(
     exceeded.map(({ eurosOf, budget }) => [budget, Math.ceil(eurosOf(bill))]),
   );
   const atLeast = isWholeCost(cost) ? "" : "at least ";
-  const atHetzner = volumes.counted.filter(({ place }) => place === "vps");
-  const billWith = (counted: readonly Volumes[]): Bill =>
-    programCost(program, settings, { ...volumes, counted }).bill;
   for (const part of exceeded) {
     const isOfStorage = part.budget === "storageBudgetEuros";
     report({
@@ -82,9 +76,6 @@ function checkBudgets(
       expected: `${shownEuros(settings[part.budget])} EUR at most`,
       allowedBy,
       fix: isOfStorage ? `${moveHome(program.inputs)}request smaller or fewer volumes.` : undefined,
-      earlierVolumes: earlierVolumes(atHetzner, "hetzner", (some) =>
-        exceeds(billWith(some), part, settings),
-      ),
     });
   }
 }

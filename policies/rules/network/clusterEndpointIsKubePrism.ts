@@ -4,7 +4,6 @@ import type {
   StackValidationPolicy,
 } from "@pulumi/policy";
 import { contentRule } from "../../engine/contentRule";
-import { deployedResource } from "../../engine/tolerance";
 import { controlPlaneAddresses } from "../../read/clusterNodes";
 import { machineDocuments, ofKind, settingAt } from "../../read/machineDocuments";
 import { resourceRule } from "../../engine/rule";
@@ -114,17 +113,11 @@ const ofCluster = contentRule(texts, ({ inputs, resources }, _settings, report) 
       (own, index) => !addresses.includes(own) && !(isLoopback(own) && index === hosts.length - 1),
     );
     if (host === undefined) continue;
-    const isDeployed = (): boolean => {
-      const deployed = deployedResource(urn);
-      return deployed !== undefined && endpointHosts(deployed).includes(host);
-    };
     report({
       subject: `node '${name}'`,
       actual: `${endpointPath.join(".")} names ${formatJson(host)}, which is no control plane`,
       expected: "the address of a control plane",
       urn,
-      isNew: true,
-      isDeployed,
     });
   }
 });

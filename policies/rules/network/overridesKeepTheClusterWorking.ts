@@ -1,7 +1,6 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { contentRule } from "../../engine/contentRule";
 import type { Program, Report } from "../../engine/rule";
-import { deployedResource } from "../../engine/tolerance";
 import { checkEach, collectUnknowns, known } from "../../engine/unknown";
 import { isOfPlatform } from "../../read/ancestry";
 import { clusterNodes, controlPlaneAddresses, nodeText } from "../../read/clusterNodes";
@@ -13,18 +12,6 @@ import { programNodes } from "../../read/placement";
 import { programMachines } from "../../read/programMachines";
 import { releaseOf } from "../../read/releases";
 
-type Probes = (resource: ResourceValidationArgs) => readonly Probe[];
-
-/** Whether the state has the same fault, whatever else has changed. */
-function isDeployed({ urn }: ResourceValidationArgs, probesOf: Probes, { path }: Fault): boolean {
-  const deployed = deployedResource(urn);
-  const probes = deployed && known(() => probesOf(deployed))?.value;
-  return (probes ?? []).some((probe) => {
-    const fault = known(probe)?.value;
-    return fault !== undefined && fault !== false && fault.path === path;
-  });
-}
-
 function chartChecks(program: Program, report: Report): readonly (() => void)[] {
   const cluster = {
     machines: programMachines(program),
@@ -33,14 +20,10 @@ function chartChecks(program: Program, report: Report): readonly (() => void)[] 
       (address) => `${address}:6443`,
     ),
   };
-  const probesOf: Probes = (resource) => {
-    const release = releaseOf(resource);
-    return (release && chartEssentials[release.name]?.(release, cluster)) ?? [];
-  };
   return program.inputs.filter(isOfPlatform).map((resource) => () => {
     const release = releaseOf(resource);
     if (release === undefined) return;
-    checkEach(probesOf(resource), (probe) => {
+    checkEach(chartEssentials[release.name]?.(release, cluster) ?? [], (probe) => {
       const fault = probe();
       if (fault === false) return;
       const removed = [fault.path, fault.companion ?? []].flat().join(" and ");
@@ -50,8 +33,6 @@ function chartChecks(program: Program, report: Report): readonly (() => void)[] 
         expected: fault.expected,
         fix: `remove ${removed} from hybrid:helmValues.${release.chartName}. For a replacement of your own, exempt it.`,
         urn: resource.urn,
-        isNew: true,
-        isDeployed: () => isDeployed(resource, probesOf, fault),
       });
     });
   });
@@ -63,21 +44,19 @@ interface MachineFault {
 }
 
 /** One finding for all nodes with a fault, so that one exemption allows it. */
-function reportMachines(found: readonly MachineFault[], probesOf: Probes, report: Report): void {
+function reportMachines(found: readonly MachineFault[], report: Report): void {
   const lastByPath = new Map(found.map((entry) => [entry.fault.path, entry]));
   for (const [path, { fault, resource }] of lastByPath) {
-    const patched = found
+    const names = found
       .filter((entry) => entry.fault.path === path)
-      .map((entry) => entry.resource);
-    const names = patched.map(({ name }) => name).toSorted();
+      .map((entry) => entry.resource.name)
+      .toSorted();
     report({
       subject: `machine config ${path}`,
       actual: `is patched on ${names.join(", ")} so that ${fault.effect}`,
       expected: fault.expected,
       fix: `remove ${path} from hybrid:talosPatches. For a replacement of your own, exempt it.`,
       urn: resource.urn,
-      isNew: true,
-      isDeployed: () => patched.some((machine) => isDeployed(machine, probesOf, fault)),
     });
   }
 }
@@ -85,7 +64,7 @@ function reportMachines(found: readonly MachineFault[], probesOf: Probes, report
 function checkMachines({ inputs, resources }: Program, report: Report): void {
   const nodes = clusterNodes(resources);
   const needsTunnel = nodes.length > 1 && nodes.some((node) => nodeText(node, "site") === "vps");
-  const probesOf: Probes = (resource) => {
+  const probesOf = (resource: ResourceValidationArgs): readonly Probe[] => {
     const machine = machineOf(resource);
     const node = nodes.find(({ name }) => name === resource.name);
     const address = node && known(() => nodeText(node, "address"))?.value;
@@ -102,7 +81,7 @@ function checkMachines({ inputs, resources }: Program, report: Report): void {
   collectUnknowns([
     ...searches,
     () => {
-      reportMachines(found, probesOf, report);
+      reportMachines(found, report);
     },
   ]);
 }

@@ -42,8 +42,7 @@ export const criticalServicesStayOnVps = contentRule(
       }
       if (isNameServer(workload)) return { site: siteOfNameServer(workload) };
       if (isInNamespace(workload, namespaces)) return { site: coreSite };
-      // Earlier releases knew no server by its image.
-      return placement === "vps" ? { site: coreSite, isNew: true } : undefined;
+      return placement === "vps" ? { site: coreSite } : undefined;
     };
     checkSite(program, belongingOf, workloads, report);
   },

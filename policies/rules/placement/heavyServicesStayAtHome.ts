@@ -57,7 +57,7 @@ export const heavyServicesStayAtHome = contentRule(
       const { placement, isKnownByImage } = workload;
       const isFree = placement === undefined || isKnownByImage === true;
       if (isFree && isInNamespace(workload, namespaces)) return { site: "home" };
-      if (placement === "home") return { site: "home", isNew: isKnownByImage };
+      if (placement === "home") return { site: "home" };
       // Other rules keep these at the core site.
       if (placement === "vps" || placement === "members") return undefined;
       // A job only visits the data of another workload.
@@ -66,7 +66,7 @@ export const heavyServicesStayAtHome = contentRule(
       if (gib <= maximumVpsGib) return undefined;
       const allowedBy = { maximumVpsGib: Math.ceil(gib) };
       const reason = `has ${Number(gib.toFixed(1))} GiB on a VPS`;
-      return { site: "home", reason, allowedBy, isNew: true };
+      return { site: "home", reason, allowedBy };
     };
     checkSite(program, belongingOf, workloads, report);
   },

@@ -53,16 +53,9 @@ function selectsByLabel({ podSpec }: Workload, label: string): boolean {
   return formatJson(selectors).includes(JSON.stringify(label));
 }
 
-function needsNodePerReplica(workload: Workload): boolean {
-  // A separate rule checks databases that need a quorum.
-  if (workload.placement === "members" || !isKeptApart(workload)) return false;
-  if (workload.kind !== "Cluster") return true;
-  // Earlier releases deployed any `additionalPodAntiAffinity`, so it only gets the advisory.
-  return valueAt(workload.spec, "affinity", "podAntiAffinityType") === "required";
-}
-
 function checkReplicas(workload: Workload, nodeCount: number, urn: string, report: Report): void {
-  if (!needsNodePerReplica(workload)) return;
+  // A separate rule checks databases that need a quorum.
+  if (workload.placement === "members" || !isKeptApart(workload)) return;
   const replicas = workload.replicas();
   if (replicas <= nodeCount) return;
   const actual = `has ${replicas} replicas that never share a node, and ${nodeCount} nodes`;

@@ -26,14 +26,13 @@ export const quorumMembersAreKeptApart = contentRule(
       if (hasChartDefault || terms.some(maySelectMembers)) return;
       const finding = { subject, expected: "required anti-affinity by host name", urn };
       if (terms.length === 0) {
-        report({ ...finding, actual: "members may share a node", isNew: members.isKnownByImage });
+        report({ ...finding, actual: "members may share a node" });
         return;
       }
       report({
         ...finding,
         actual: "members may share a node, because their anti-affinity selects only other pods",
         fix: `add a term to ${members.keyOf("affinity")}.podAntiAffinity whose labelSelector matches the members' own labels.`,
-        isNew: true,
       });
     });
   },

@@ -27,11 +27,11 @@ export const quorumMembersAreOdd = contentRule(
   (program, { minimumMembers }, report) => {
     const hasNodes = createsNodes(program.inputs);
     eachMemberGroup(program, (group, nodes, urn) => {
-      const { subject, podSpec, isKnownByImage: isNew } = group;
+      const { subject, podSpec } = group;
       const members = group.replicas();
       if (members < minimumMembers || members % 2 === 0) {
         const expected = `an odd number of at least ${minimumMembers}`;
-        report({ subject, actual: `has ${members} members`, expected, urn, isNew });
+        report({ subject, actual: `has ${members} members`, expected, urn });
         return;
       }
       if (!hasNodes) return;
@@ -39,7 +39,7 @@ export const quorumMembersAreOdd = contentRule(
       if (members <= usable.length) return;
       const actual = `has ${members} members, which never share a node`;
       const expected = `no more than its nodes (${nodeList(usable)})`;
-      report({ subject, actual, expected, urn, isNew });
+      report({ subject, actual, expected, urn });
     });
   },
 );

@@ -68,7 +68,7 @@ export const quorumMembersAreSplitOverSites = contentRule(
         : missedMajority(split, group.replicas(), coreSite);
       if (expected === undefined) return;
       const actual = `may run on ${split.vps} nodes on VPS and ${split.home} at home`;
-      report({ subject: group.subject, actual, expected, urn, isNew: group.isKnownByImage });
+      report({ subject: group.subject, actual, expected, urn });
     });
   },
 );

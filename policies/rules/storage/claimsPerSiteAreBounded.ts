@@ -1,7 +1,7 @@
 import { sum } from "../../../config/base/sum";
+import { attachmentLimit } from "../../../config/model/storage/volumeAttachments";
 import type { ClassPlace } from "../../read/programClaims";
 import { attachable, moreAttachments, moveHome } from "../../read/volumes/attachable";
-import { earlierVolumes } from "../../read/volumes/earlierVolumes";
 import {
   programVolumes,
   type ProgramVolumes,
@@ -10,7 +10,7 @@ import {
 import { currentStack } from "../../engine/currentStack";
 import { contentRule } from "../../engine/contentRule";
 import { collectUnknowns, unchecked } from "../../engine/unknown";
-import type { Finding, Program, Report } from "../../engine/rule";
+import type { Program, Report } from "../../engine/rule";
 
 const limit = (standard: number, description: string) =>
   ({ type: "integer", minimum: 0, default: standard, description }) as const;
@@ -54,40 +54,41 @@ function raisedLimits(place: ClassPlace, usage: Usage, limits: Usage): Record<st
   return raised;
 }
 
-function remedyFor(
-  place: ClassPlace,
-  usage: Usage,
-  limits: Usage,
-  { inputs }: Program,
-): Pick<Finding, "fix" | "allowedBy"> {
+function fixFor(place: ClassPlace, usage: Usage, limits: Usage, { inputs }: Program): string {
   const hasTooMany = place !== "node" && usage.volumes > limits.volumes;
   const attachments = hasTooMany ? attachable(inputs, place) : Infinity;
   const firstFix = place === "vps" ? moveHome(inputs) : "";
-  // A higher limit would only leave pods pending.
-  if (usage.volumes > attachments) return { fix: firstFix + moreAttachments(attachments) };
-  return {
-    fix: `${firstFix}request smaller or fewer volumes.`,
-    allowedBy: raisedLimits(place, usage, limits),
-  };
+  if (usage.volumes > attachments) return firstFix + moreAttachments(attachments);
+  return `${firstFix}request smaller or fewer volumes.`;
+}
+
+/** Without a setting, home takes as many volumes as its nodes attach, and at least those of one VM. */
+function limitsAt(place: ClassPlace, settings: Usage, usage: Usage, { inputs }: Program): Usage {
+  const ofOneVm = attachmentLimit("home");
+  const followsNodes = place === "home" && settings.volumes === anyNumber;
+  if (!followsNodes || usage.volumes <= ofOneVm) return settings;
+  const attachments = Math.max(ofOneVm, attachable(inputs, "home"));
+  return usage.volumes > attachments ? { ...settings, volumes: attachments } : settings;
 }
 
 function checkPlace(
   place: ClassPlace,
-  limits: Usage,
+  settings: Usage,
   volumes: ProgramVolumes,
   program: Program,
   report: Report,
 ): void {
   const claims = volumes.counted.filter((claim) => claim.place === place);
   const usage = usageOf(claims);
+  const limits = limitsAt(place, settings, usage, program);
   if (!exceeds(usage, limits)) return;
   const atLeast = volumes.doubts.length > 0 ? "at least " : "";
   report({
     subject: subjects[place],
     actual: `are ${atLeast}${usage.volumes} with ${usage.gib} GiB in all`,
     expected: shownLimits(limits),
-    ...remedyFor(place, usage, limits, program),
-    earlierVolumes: earlierVolumes(claims, "sites", (some) => exceeds(usageOf(some), limits)),
+    fix: fixFor(place, usage, limits, program),
+    allowedBy: raisedLimits(place, usage, limits),
   });
 }
 
@@ -105,7 +106,10 @@ export const claimsPerSiteAreBounded = contentRule(
         "Volumes of Hetzner's classes. By default, only `hetzner-volumes-are-capped` counts them.",
       ),
       vpsGib: limit(30, "What they ask for together, in GiB."),
-      homeVolumes: limit(24, "Volumes of Proxmox' classes and of `machine-volumes`."),
+      homeVolumes: limit(
+        anyNumber,
+        "Volumes of Proxmox' classes and of `machine-volumes`. By default, as many as the nodes at home attach.",
+      ),
       homeGib: limit(2_000, "What they ask for together, in GiB."),
       nodeVolumes: limit(12, "Local volumes on one node, a replica of each claim."),
       nodeGib: limit(40, "What they ask for together, in GiB: the smallest local disk."),

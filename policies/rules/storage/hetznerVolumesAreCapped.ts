@@ -12,7 +12,6 @@ import { type Report, resourceRule, type Settings } from "../../engine/rule";
 import { isOpaqueRelease } from "../../read/contents/sources";
 import { aboveCap, hetznerVolumes, storageClasses } from "../../read/hetznerVolumes";
 import { attachable, moreAttachments, moveHome } from "../../read/volumes/attachable";
-import { earlierVolumes } from "../../read/volumes/earlierVolumes";
 import { requestersOf } from "../../read/volumes/requests";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 
@@ -35,23 +34,18 @@ const texts = {
 type Inputs = readonly ResourceValidationArgs[];
 
 function check(inputs: Inputs, settings: Settings<typeof texts.thresholds>, report: Report): void {
-  const { claims, totalOf, last, requireAll } = hetznerVolumes(inputs, settings);
-  const total = totalOf();
+  const { total, claimed, last, requireAll } = hetznerVolumes(inputs, settings);
   const limit = settings.maximumVolumes;
   if (last !== undefined && total > limit) {
     aboveCap.add(inputs);
     const attachments = attachable(inputs, "vps");
-    const claimedCount = total - totalOf([]);
-    // A higher limit would only leave pods pending.
-    const canAttach = claimedCount <= attachments;
-    const otherwise = canAttach ? texts.remediationSteps : moreAttachments(attachments);
+    const otherwise = claimed > attachments ? moreAttachments(attachments) : texts.remediationSteps;
     report({
       subject: shownResource(last),
       actual: `raises the program to ${total} Hetzner volumes`,
       expected: `${limit} at most`,
       fix: moveHome(inputs) + otherwise,
-      allowedBy: canAttach ? { maximumVolumes: total } : undefined,
-      earlierVolumes: earlierVolumes(claims, "hetzner", (some) => totalOf(some) > limit),
+      allowedBy: { maximumVolumes: total },
     });
   }
   requireAll();

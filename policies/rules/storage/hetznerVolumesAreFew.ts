@@ -22,11 +22,11 @@ export const hetznerVolumesAreFew = contentRule(
   },
   ({ inputs }, settings, report) => {
     if (aboveCap.has(inputs)) return;
-    const { totalOf, last, requireAll } = hetznerVolumes(inputs, settings);
-    if (last !== undefined && totalOf() > settings.warnAboveVolumes) {
+    const { total, last, requireAll } = hetznerVolumes(inputs, settings);
+    if (last !== undefined && total > settings.warnAboveVolumes) {
       report({
         subject: shownResource(last),
-        actual: `raises the program to ${totalOf()} Hetzner volumes`,
+        actual: `raises the program to ${total} Hetzner volumes`,
         expected: `${settings.warnAboveVolumes} or fewer`,
       });
     }

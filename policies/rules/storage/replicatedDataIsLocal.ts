@@ -15,13 +15,12 @@ export const replicatedDataIsLocal = contentRule(
   ({ inputs }, _settings, report) => {
     withClassPlaces(inputs, (places) => {
       eachProgramClaim(inputs, ({ subject, spec, workload, urn, resource }) => {
-        const members = workload && asMembers(workload, resource);
-        if (members === undefined) return;
+        if (workload === undefined || asMembers(workload, resource) === undefined) return;
         const name = classOf(spec);
         if (name !== undefined && places.get(name) === "node") return;
         const actual = `is of ${name === undefined ? "the default class" : `class ${name}`}`;
         const expected = "a class of the node's own disk";
-        report({ subject, actual, expected, urn, isNew: members.isKnownByImage });
+        report({ subject, actual, expected, urn });
       });
     });
   },

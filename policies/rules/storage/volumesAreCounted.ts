@@ -1,16 +1,10 @@
 import { currentStack } from "../../engine/currentStack";
 import { stableSubject } from "../../engine/generatedNames";
 import { contentRule } from "../../engine/contentRule";
-import { type Program, type Report, toleratedFindings } from "../../engine/rule";
+import type { Program, Report } from "../../engine/rule";
 import { insideOf } from "../../read/contents/inside";
 import { programVolumes, type ProgramVolumes, statedFor } from "../../read/volumes/programVolumes";
 import type { StatedVolumes } from "../../../config/sections/policy";
-
-function reportEarlierVolumes(report: Report): void {
-  // A rule about single resources reports each step. The last one has the sum.
-  const lastByLimit = new Map(toleratedFindings.take().map((finding) => [finding.limit, finding]));
-  for (const finding of lastByLimit.values()) report({ ...finding, isNew: true });
-}
 
 function reportUnusedEntries(
   { inputs }: Program,
@@ -52,8 +46,7 @@ function reportDoubts({ doubts }: ProgramVolumes, report: Report): void {
 export const volumesAreCounted = contentRule(
   {
     name: "volumes-are-counted",
-    description:
-      "Lists the resources whose volumes the rules cannot count, and the tolerated volumes that exceed a limit.",
+    description: "Lists the resources whose volumes the rules cannot count.",
     severity: "medium",
     enforcementLevel: "advisory",
     remediationSteps: "state its volumes in `hybrid:policy.volumes`.",
@@ -61,7 +54,6 @@ export const volumesAreCounted = contentRule(
   },
   (program, _settings, report) => {
     const { statedVolumes } = currentStack();
-    reportEarlierVolumes(report);
     reportUnusedEntries(program, statedVolumes, report);
     const volumes = programVolumes(program.inputs, statedVolumes);
     reportDoubts(volumes, report);

@@ -2,6 +2,7 @@ import { parse } from "yaml";
 import { readEvents } from "../../../cli/deploy/preview/events";
 import { previewReport } from "../../../cli/deploy/preview/report";
 import { failureImpactSummary } from "../../../config/model/cluster/failureImpact";
+import { offerLine } from "../../../policies/engine/stackFileLine";
 import { toAllow } from "../../policies/permissions";
 import { settings } from "../../support/settings";
 
@@ -223,6 +224,22 @@ describe("the report of a preview", () => {
       "hybrid:policy": {
         locations: ["hil"],
         rules: { other: "disabled", host: { allowed: ["a", "b"] }, volumes: { maximum: 5 } },
+      },
+    });
+  });
+
+  it("adds the offered exemptions to those of the stack file, and renews an expired one", () => {
+    const item = (resource: string, expires: string) => ({ rule: "host", resource, expires });
+    const log = ["b", "c", "c"].map((resource) => {
+      const offer = offerLine({ exemptions: [item(resource, "2999-01-01")] });
+      return JSON.stringify(finding("host", "mandatory", `A rule.\nFix: no.${offer}`));
+    });
+    const report = previewReport("prod", readEvents(log.join("\n")), {
+      exemptions: [item("a", "2998-01-01"), item("b", "2020-01-01")],
+    });
+    expect(parse(report.split("replace this section of Pulumi.prod.yaml\n")[1] ?? "")).toEqual({
+      "hybrid:policy": {
+        exemptions: [item("a", "2998-01-01"), item("b", "2999-01-01"), item("c", "2999-01-01")],
       },
     });
   });

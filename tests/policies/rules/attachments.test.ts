@@ -26,20 +26,16 @@ const claims = Array.from({ length: 25 }, (_, index) =>
   claim(`c${index}`, claimSpec("proxmox", "1Gi")),
 );
 
-async function finding(...more: readonly Subject[]): Promise<string> {
-  const { violations } = await violationsOf(claimsPerSiteAreBounded, [
-    ...nodes,
-    ...claims,
-    ...more,
-  ]);
-  expect(violations).toHaveLength(1);
-  return violations.join("");
+async function findings(more: readonly Subject[], settings = {}): Promise<readonly string[]> {
+  const program = [...nodes, ...claims, ...more];
+  return (await violationsOf(claimsPerSiteAreBounded, program, settings)).violations;
 }
 
-it("offers no limit above what the workers attach", async () => {
-  const message = await finding();
+it("refuses more volumes than the workers attach, and warns that a higher limit leaves pods pending", async () => {
+  const [message = ""] = await findings([]);
   expect(message).toContain("add a worker to the site: its nodes attach 24.");
-  expect(offeredIn(message)).toBeUndefined();
+  expect(message).toContain("With a higher limit alone, further pods stay pending.");
+  expect(offeredIn(message)).toMatchObject({ "claims-per-site-are-bounded": { homeVolumes: 25 } });
 });
 
 it.each([
@@ -51,8 +47,11 @@ it.each([
       affinity: requiring(inList("kubernetes.io/hostname", "gpu")),
     }),
   ],
-])("offers a higher limit with %s", async (_, subject) => {
-  expect(offeredIn(await finding(subject))).toMatchObject({
+])("accepts them with %s, unless the settings have a lower limit", async (_, subject) => {
+  expect(await findings([subject])).toEqual([]);
+  const [message = ""] = await findings([subject], { homeVolumes: 24 });
+  expect(message).not.toContain("pending");
+  expect(offeredIn(message)).toMatchObject({
     "claims-per-site-are-bounded": { homeVolumes: 25 },
   });
 });

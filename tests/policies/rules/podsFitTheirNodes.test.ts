@@ -225,11 +225,12 @@ it.each(globSync("*/state.json", { cwd: recorded }))(
   },
 );
 
-it("only warns of an additional anti-affinity of PostgreSQL", async () => {
+it("refuses more instances of PostgreSQL than its additional anti-affinity leaves nodes", async () => {
   const term = { topologyKey: "kubernetes.io/hostname", labelSelector: {} };
   const additionalPodAntiAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [term] };
   const spec = { instances: 5, affinity: { additionalPodAntiAffinity } };
   const program = [...nodes, manifest("postgresql.cnpg.io/v1:Cluster", "db", { spec })];
-  expect((await violationsOf(podsCanBeScheduled, program)).violations).toEqual([]);
-  expect((await violationsOf(podsFitTheirNodes, program)).violations[0]).toContain("stay pending");
+  expect((await violationsOf(podsCanBeScheduled, program)).violations).toEqual([
+    expect.stringMatching(/^Cluster 'db': has 5 replicas that never share a node/),
+  ]);
 });

@@ -28,15 +28,6 @@ const base64 = (text: string): string => Buffer.from(text).toString("base64");
 describeRule(secretsComeFromComponents, {
   accepts: [
     {
-      of: "an exemption with the Pulumi name, as release 0.1.0 printed it",
-      resources: [secret({ stringData: { password: "typed in the source" } })],
-      config: {
-        exemptions: [
-          { resource: "Secret 's'", reason: "only a test value", expires: "2999-12-31" },
-        ],
-      },
-    },
-    {
       of: "an encrypted value of the stack file",
       resources: [secret({ stringData: { password: "from pulumi config set --secret" } })],
     },
