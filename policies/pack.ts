@@ -12,7 +12,8 @@ import { setCurrentStack } from "./engine/currentStack";
 import { setEnabledFeatures } from "./engine/enabledFeatures";
 import { withoutDefaults } from "./engine/programShape";
 import { readPropertiesOnce } from "./engine/readOnce";
-import { controlRuleLevels } from "./engine/ruleLevels";
+import { letRepairsGoOn } from "./engine/repairs";
+import { watchRuleLevels } from "./engine/ruleLevels";
 import { skipRemediation } from "./engine/skipRemediation";
 import {
   declaredFeatures,
@@ -62,7 +63,8 @@ export function servePack(features: Features, directory?: string): void {
     Object.assign(initial, initialSettings(rules, config, stack, features));
   });
   readPropertiesOnce();
-  controlRuleLevels();
+  watchRuleLevels();
+  letRepairsGoOn();
   skipRemediation(policies);
   new PolicyPack(
     "hybrid-cluster",

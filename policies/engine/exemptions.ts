@@ -1,22 +1,17 @@
 import type { PolicyConfigSchema } from "@pulumi/policy";
+import { type Exemption, isExpired, today } from "../../config/problems/exemption";
 import { stableSubject } from "./generatedNames";
 import { RunNotes } from "./runNotes";
 
 /** JSON schema of one setting of a rule. */
 export type SettingSchema = PolicyConfigSchema["properties"][string];
 
-/** An accepted violation. */
-interface Exemption {
-  /** Text of the message before the first `: `. */
-  readonly resource: string;
-  readonly reason: string;
-  /** Last day on which the exemption is valid, ISO 8601, UTC. */
-  readonly expires: string;
-}
+/** The settings of a rule have its exemptions without its name. */
+type RuleExemption = Omit<Exemption, "rule">;
 
 /** Settings that every rule has. */
 export interface Exempting {
-  readonly exemptions?: readonly Exemption[];
+  readonly exemptions?: readonly RuleExemption[];
 }
 
 /** Schema of the exemptions. The engine rejects other entries. */
@@ -36,26 +31,8 @@ export const exemptionsSchema = {
   },
 } satisfies SettingSchema;
 
-interface ExpiredExemption extends Exemption {
-  readonly rule: string;
-}
-
 /** Expired exemptions of this run. */
-export const expiredExemptions = new RunNotes<ExpiredExemption>();
-
-const today = (): string => new Date().toISOString().slice(0, 10);
-
-const offeredDays = 90;
-
-/** An item of `hybrid:policy.exemptions` that allows a finding, ready to paste. */
-export function offeredExemption(rule: string, resource: string): Exemption & { rule: string } {
-  const lastDay = new Date();
-  lastDay.setUTCDate(lastDay.getUTCDate() + offeredDays);
-  const expires = lastDay.toISOString().slice(0, 10);
-  return { rule, resource, reason: "accepted until it is fixed", expires };
-}
-
-export const isExpired = ({ expires }: Exemption, day: string): boolean => expires < day;
+export const expiredExemptions = new RunNotes<Exemption>();
 
 /** Collects the expired exemptions of a rule. */
 export function noteExpired(rule: string, { exemptions = [] }: Exempting): void {
@@ -68,7 +45,7 @@ export function noteExpired(rule: string, { exemptions = [] }: Exempting): void 
 
 /** Whether a valid exemption names the subject of a message. */
 export function isExempt(
-  exemptions: readonly Exemption[],
+  exemptions: readonly RuleExemption[],
   subject: string,
   day: string = today(),
 ): boolean {

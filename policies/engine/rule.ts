@@ -8,12 +8,12 @@ import {
   type Severity,
   type StackValidationPolicy,
 } from "@pulumi/policy";
+import { offeredExemption } from "../../config/problems/exemption";
 import {
   type Exempting,
   exemptionsSchema,
   isExempt,
   noteExpired,
-  offeredExemption,
   type SettingSchema,
 } from "./exemptions";
 import { stableSubject } from "./generatedNames";

@@ -75,7 +75,7 @@ it("the offline verdict names what overrides change, and refuses what is fatal w
     expect(text).toContain(
       "hybrid:talosPatches.all[1].cluster.network.podSubnets, and use hybrid:network.podCidr",
     );
-    expect(text).not.toMatch(/quiet|PERFMON|coreDNS|filters\.endpoints` of/);
+    expect(text).not.toMatch(/quiet|PERFMON|coreDNS\.disabled: |filters\.endpoints` of/);
   }
 });
 

@@ -1,10 +1,11 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { shellWord } from "../../cli/base/terminal/shell";
 import { recoveryVariable } from "../../config/base/pulumi/recoveryRun";
 import { upgradeVariable } from "../../config/base/pulumi/repairRun";
 import { replaceVariable } from "../../config/base/pulumi/replaceRun";
 import { restoreVariable } from "../../config/base/pulumi/restoreRun";
+import { factsVariable, parseFacts } from "../../config/base/pulumi/runFacts";
 import { root } from "../../config/base/root";
 import { EngineProject } from "../support/engine";
 
@@ -73,13 +74,21 @@ new k8s.core.v1.PersistentVolumeClaim("big", { metadata: named("big"), spec: cla
     { [upgradeVariable]: "{}" },
   ])("passes an update with %j, although every rule is mandatory", async (variables) => {
     const args = [...update, "--policy-pack-config", "all.json"];
-    const { code, stdout } = await project.pulumi(args, variables);
+    const facts = path.join(project.stateDirectory, "facts.json");
+    writeFileSync(facts, "");
+    const { code, stdout } = await project.pulumi(args, { ...variables, [factsVariable]: facts });
 
     // The last rule reports a resource before its creation.
     expect(rulesAt("advisory", stdout)).toEqual(
       expect.arrayContaining([...violated, "containers-have-memory-limits"]),
     );
     expect([code, rulesAt("mandatory", stdout)]).toEqual([0, []]);
+    expect(parseFacts(readFileSync(facts, "utf8")).map(({ finding }) => finding)).toEqual(
+      expect.arrayContaining([
+        "critical-services-stay-on-vps: Deployment 'default/login'",
+        "exemptions-are-current: exemption of a from critical-services-stay-on-vps",
+      ]),
+    );
   });
 });
 
