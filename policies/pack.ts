@@ -5,6 +5,8 @@ import type { Features } from "../config/model/features/feature";
 import { featureFile } from "../config/model/features/featureFile";
 import { statedVolumesIn } from "../config/sections/policy";
 import { resourcesSync } from "../config/base/pulumi/cli";
+import { isSimulated } from "../config/base/pulumi/simulatedRun";
+import type { StateResource } from "../config/base/pulumi/state";
 import { projectDirectory } from "../config/base/root";
 import { readStackFileAt } from "../config/file/stackFile";
 import { parseSection } from "../config/file/stackText";
@@ -25,6 +27,12 @@ import { policyKey } from "./engine/stackFileLine";
 import { suppressUnknownWarnings } from "./engine/suppressUnknownWarnings";
 import { rulesWith } from "./rules";
 
+/** The empty state of an offline preview says nothing about the real stack. */
+function deployedResources(stack: string): readonly StateResource[] | undefined {
+  const resources = resourcesSync({ stack, cwd: projectDirectory() });
+  return isSimulated() && resources?.length === 0 ? undefined : resources;
+}
+
 /**
  * Serves the rules of the core, and those in `rules.ts` of each feature that the stack enables.
  *
@@ -42,7 +50,7 @@ export function servePack(features: Features, directory?: string): void {
       patchedFields: () => patchedFieldsIn(config, features),
       statedVolumes: statedVolumesIn(parseSection(config[policyKey])),
       statedNodes: parseSection(config["hybrid:nodes"]),
-      deployed: () => resourcesSync({ stack: prefix + stack, cwd: projectDirectory() }),
+      deployed: () => deployedResources(prefix + stack),
     });
     try {
       const file = readStackFileAt(path.join(projectDirectory(), `Pulumi.${stack}.yaml`), features);

@@ -11,7 +11,10 @@ interface CurrentStack {
   readonly patchedFields?: () => readonly PatchedField[];
   /** False in a preview. */
   readonly isUpdate?: boolean;
-  /** The engine shows a pack no state, so this starts Pulumi. Undefined if that fails. */
+  /**
+   * Only for a rule on what cannot change after its creation: no state excuses any other finding.
+   * The engine shows a pack no state, so this starts Pulumi. Undefined if that fails, and in an offline preview.
+   */
   readonly deployed: () => readonly StateResource[] | undefined;
 }
 
