@@ -9,7 +9,6 @@ import {
 } from "node:fs";
 import path from "node:path";
 import { parseDocument, stringify } from "yaml";
-import { fillToolCache } from "../../../tests/support/toolCache";
 import type { DaemonStage } from "../../grounds/daemons/run";
 import type { Drill, DrillContext } from "../../harness/drill";
 import { shell } from "../../harness/hybrid";
@@ -18,7 +17,6 @@ import * as state from "./stage";
 type Context = DrillContext<DaemonStage>;
 
 const { places, stackFile } = state;
-const cache = "/run/state/cache";
 const backUp = "hybrid state backup --stack prod";
 const up = "pulumi up --stack prod --yes --skip-preview --non-interactive";
 const deploy = (token: string): string =>
@@ -57,7 +55,7 @@ class Machine {
   /** Runs a line of the shell, and checks its exit code and its output. @returns the output */
   public async run(line: string, code = 0, text = ""): Promise<string> {
     const inherited = Object.entries(process.env).filter(([name]) => !/^(RCLONE|AWS)_/.test(name));
-    const own = { HYBRID_CACHE: cache, PULUMI_BACKEND_URL: `file://${this.backend}` };
+    const own = { PULUMI_BACKEND_URL: `file://${this.backend}` };
     const env = { ...Object.fromEntries(inherited), ...own };
     const { code: seen, output } = await shell(line, { cwd: this.project, env });
     const what = `${path.basename(this.project)}: ${line}`;
@@ -75,7 +73,6 @@ const backupsInBucket = async (): Promise<number> =>
 
 /** Two laptops with the same project and the same state, each in its own backend. */
 async function twoLaptops(context: Context): Promise<readonly [Machine, Machine]> {
-  fillToolCache(cache);
   const old = new Machine(context, "old", places.project);
   cpSync(places.backend, old.backend, { recursive: true });
   const file = parseDocument(old.read(stackFile));

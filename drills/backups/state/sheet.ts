@@ -17,7 +17,6 @@ import { rcloneEnvironment } from "../../../cli/stack/bucket/rclone";
 import { parseSheet, restoreSteps, sheetFields } from "../../../cli/backups/sheet/sheet";
 import { run } from "../../../config/base/processes";
 import { root } from "../../../config/base/root";
-import { fillToolCache } from "../../../tests/support/toolCache";
 import type { DaemonStage } from "../../grounds/daemons/run";
 import type { Drill, DrillContext } from "../../harness/drill";
 import { checkEnd, type Conversation, shell, types } from "../../harness/hybrid";
@@ -30,13 +29,13 @@ const { places, stackFile } = state;
 const keys = { backupAccessKeyId: "key-of-the-nas", backupSecretKey: "secret-of-the-nas" };
 /** The folder `state/`, as the drill's own remote reaches it. */
 const folder = "store:drill/home/state";
-const [newProject, newHome, cache] = ["/run/state/new", "/run/state/new-home", "/run/state/cache"];
+const [newProject, newHome] = ["/run/state/new", "/run/state/new-home"];
 const ownFiles = { "custom/hook.sh": "#!/bin/sh\n", "custom/logo.bin": Buffer.of(0, 255, 254) };
 
 /** Without the drill's own remote, whose key must not be used. */
 function environment(more: NodeJS.ProcessEnv = {}): NodeJS.ProcessEnv {
   const inherited = Object.entries(process.env).filter(([name]) => !/^(RCLONE|AWS)_/.test(name));
-  return { ...Object.fromEntries(inherited), HYBRID_CACHE: cache, TERM: "dumb", ...more };
+  return { ...Object.fromEntries(inherited), TERM: "dumb", ...more };
 }
 
 /** A machine that has neither the passphrase nor the backend. */
@@ -75,7 +74,6 @@ async function configure(): Promise<void> {
   for (const [name, content] of Object.entries({ ...ownFiles, ...others })) {
     writeFileSync(name, content, { mode: name.endsWith(".sh") ? 0o755 : 0o644 });
   }
-  fillToolCache(cache);
 }
 
 /** Uploads a changed copy of an archive, as anybody can who has the bucket's key and the public recipient. */

@@ -16,6 +16,7 @@ import { pulumiArguments } from "../../../config/base/pulumi/process";
 import { program, root } from "../../../config/base/root";
 import { offlineEnvironment } from "../../../simulation/engine/offlineEnvironment";
 import { installPlugins } from "../../../simulation/plugins/install";
+import { fillToolCache } from "../../../tests/support/toolCache";
 import type { DaemonStage } from "../../grounds/daemons/run";
 import { attempt, type Finished, run } from "../../grounds/daemons/command";
 import { DrillBucket } from "../../grounds/cluster/bucket";
@@ -148,6 +149,7 @@ export async function openStage(): Promise<DaemonStage> {
   const env = {
     ...offlineEnvironment(root, { home, state: places.backend }, process.env),
     HOME: home,
+    HYBRID_CACHE: `${directory}/cache`,
     NO_COLOR: "1",
     // Each source must keep the space.
     PULUMI_CONFIG_PASSPHRASE: "ends with a space ",
@@ -163,6 +165,7 @@ export async function openStage(): Promise<DaemonStage> {
   for (const name of Object.keys(process.env)) Reflect.deleteProperty(process.env, name);
   Object.assign(process.env, env);
   installPlugins({ home });
+  fillToolCache(env.HYBRID_CACHE);
   const requires = (...files: readonly string[]): string =>
     files.map((file) => `require(${JSON.stringify(path.join(root, file))});\n`).join("");
   await run("age-keygen", ["--output", places.identity]);
