@@ -131,7 +131,10 @@ async function lose(context: DrillContext, { isLost, during, afterwards }: Loss)
   const homePods = await podsAtHome(cluster);
   const lost = isLost === undefined ? [] : cluster.named(isLost);
   const away = isLost === undefined ? cluster.named(isHome) : lost;
-  const expected = failureImpact(cluster.nodes, { nodes: lost, siteLink: isLost === undefined });
+  const expected = failureImpact(
+    { nodes: cluster.nodes },
+    { nodes: lost, siteLink: isLost === undefined },
+  );
 
   await context.step("the loss", async () => {
     if (isLost === undefined) {

@@ -55,11 +55,6 @@ type ImpactSettings = Omit<TopologySettings, "nodes"> & {
   readonly vault?: { readonly storage: { readonly backend: string }; readonly external?: unknown };
 };
 
-/** The settings of a stack. A list of nodes stands for a stack with the defaults of all other keys. */
-type Stack = ImpactSettings | readonly NodeSettings[];
-
-const settingsOf = (stack: Stack): ImpactSettings => ("nodes" in stack ? stack : { nodes: stack });
-
 type IsConnected = (from: NodeSettings, to: NodeSettings) => boolean;
 
 const namesOf = (nodes: readonly NodeSettings[]): string[] => nodes.map(({ name }) => name);
@@ -92,8 +87,7 @@ const appsOnMachines = (settings: ImpactSettings, names: readonly string[]): rea
     : [];
 
 /** Calculates which parts of the cluster still run after a failure. */
-export function failureImpact(stack: Stack, failure: Failure): FailureImpact {
-  const settings = settingsOf(stack);
+export function failureImpact(settings: ImpactSettings, failure: Failure): FailureImpact {
   const { nodes } = settings;
   const { quorum, entry, homeEntry } = topologyOf(settings);
   const isConnected = connectivity(failure);
@@ -135,8 +129,7 @@ export function failureImpact(stack: Stack, failure: Failure): FailureImpact {
  * The impact on the services that a stack has. The texts are part of the stack output `survival`, so they do not
  * change.
  */
-export function describeImpact(stack: Stack, impact: FailureImpact): string {
-  const settings = settingsOf(stack);
+export function describeImpact(settings: ImpactSettings, impact: FailureImpact): string {
   const { core, entry, homeEntry, quorum } = topologyOf(settings);
   const { etcdHasQuorum, ingressOn, homeIngressOn, databaseIsWritable } = impact;
   const hasPodsAt = (site: Site): boolean =>
@@ -180,8 +173,7 @@ function domainFailures({ domains }: Topology<NodeSettings>): readonly NamedFail
 }
 
 /** The failure of each node, Proxmox host and site, and of the connection between the sites. */
-export function failuresOf(stack: Stack): readonly NamedFailure[] {
-  const settings = settingsOf(stack);
+export function failuresOf(settings: ImpactSettings): readonly NamedFailure[] {
   const topology = topologyOf(settings);
   const link = { name: "the link between the sites", failure: { siteLink: true } };
   return [
@@ -196,10 +188,10 @@ export function failuresOf(stack: Stack): readonly NamedFailure[] {
 }
 
 /** The impact of each failure of `failuresOf`, before Proxmox HA restarts a VM. */
-export const failureImpactSummary = (stack: Stack): Readonly<Record<string, string>> =>
+export const failureImpactSummary = (settings: ImpactSettings): Readonly<Record<string, string>> =>
   Object.fromEntries(
-    failuresOf(stack).map(({ name, failure }) => [
+    failuresOf(settings).map(({ name, failure }) => [
       name,
-      describeImpact(stack, failureImpact(stack, failure)),
+      describeImpact(settings, failureImpact(settings, failure)),
     ]),
   );

@@ -250,7 +250,7 @@ describe("the report of a preview", () => {
     ["has no Galera", undefined, "Vault LOSES"],
   ])("explains the failure impact of a stack that %s", (_, operation, services) => {
     const dns = operation === undefined ? [] : [step(operation, "hybrid:dns:GaleraDns", "dns")];
-    const outputs = { survival: failureImpactSummary(settings().nodes) };
+    const outputs = { survival: failureImpactSummary({ nodes: settings().nodes }) };
     const metadata = { type: "pulumi:pulumi:Stack", new: { outputs } };
     expect(
       reportOf(step("same", nodeType, "cp-0"), ...dns, { resOutputsEvent: { metadata } }),

@@ -126,7 +126,7 @@ describe("failureImpact", () => {
   it.each(table)(
     "after the failure of $failed: $etcd etcd members, quorum $up, home pods $homePods",
     ({ failure, etcd, up, ingress, database, homePods }) => {
-      const impact = failureImpact(nodes, failure);
+      const impact = failureImpact({ nodes }, failure);
       expect({
         etcd: impact.etcdMembers,
         up: impact.etcdHasQuorum,
@@ -144,16 +144,16 @@ describe("failureImpact", () => {
   });
 
   it("returns no writable control plane without quorum", () => {
-    expect(failureImpact(nodes, { siteLink: true }).writableOn).toEqual(vps);
-    expect(failureImpact(nodes, { nodes: vps }).writableOn).toEqual([]);
+    expect(failureImpact({ nodes }, { siteLink: true }).writableOn).toEqual(vps);
+    expect(failureImpact({ nodes }, { nodes: vps }).writableOn).toEqual([]);
   });
 
   it("returns no better result for more failures", () => {
     const lost = fc.subarray(nodes.map(({ name }) => name));
     fc.assert(
       fc.property(lost, lost, fc.boolean(), (some, more, siteLink) => {
-        const less = failureImpact(nodes, { nodes: some });
-        const worse = failureImpact(nodes, { nodes: [...some, ...more], siteLink });
+        const less = failureImpact({ nodes }, { nodes: some });
+        const worse = failureImpact({ nodes }, { nodes: [...some, ...more], siteLink });
         expect(worse.etcdMembers).toBeLessThanOrEqual(less.etcdMembers);
         expect(worse.databaseMembers).toBeLessThanOrEqual(less.databaseMembers);
         expect(less.etcdHasQuorum || !worse.etcdHasQuorum).toBe(true);
@@ -167,7 +167,9 @@ describe("failureImpact", () => {
     );
     fc.assert(
       fc.property(fc.subarray(members.map(({ name }) => name)), (lost) => {
-        expect(failureImpact(members, { nodes: lost }).etcdHasQuorum).toBe(lost.length <= 2);
+        expect(failureImpact({ nodes: members }, { nodes: lost }).etcdHasQuorum).toBe(
+          lost.length <= 2,
+        );
       }),
     );
   });
@@ -228,7 +230,7 @@ describe("the quorum of the topology", () => {
 });
 
 test("failureImpactSummary describes the failure of each node, each site and the connection", () => {
-  expect(failureImpactSummary(nodes)).toMatchObject({
+  expect(failureImpactSummary({ nodes })).toMatchObject({
     "talos-vps-cp-0":
       "cluster up; ingress on talos-vps-cp-1; services of three members keep quorum; home pods managed",
     "every VPS":
@@ -237,5 +239,5 @@ test("failureImpactSummary describes the failure of each node, each site and the
     "the link between the sites":
       "cluster up; ingress on talos-vps-cp-0, talos-vps-cp-1; services of three members keep quorum; home pods unmanaged",
   });
-  expect(Object.keys(failureImpactSummary(nodes))).toHaveLength(nodes.length + 3);
+  expect(Object.keys(failureImpactSummary({ nodes }))).toHaveLength(nodes.length + 3);
 });
