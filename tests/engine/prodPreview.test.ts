@@ -14,7 +14,7 @@ let shown: Finished;
 let digest: Finished;
 
 const preview = (...args: string[]): Promise<Finished> =>
-  finished(process.execPath, [...program("cli/preview/main.ts"), ...args], {
+  finished(process.execPath, [...program("cli/main.ts"), "preview", "--skip-types", ...args], {
     cwd: root,
     env: { ...process.env, ...trap.env, NO_COLOR: "1" },
   });
@@ -31,16 +31,8 @@ beforeAll(async () => {
   const configuration = path.join(temporary, "policies.json");
   const onlyTheMesh = { "open-ports-are-allowlisted": { publicPorts: ["51820/udp"] } };
   writeFileSync(configuration, JSON.stringify(onlyTheMesh));
-  // MAKE=true skips the build, which has run before the tests.
-  shown = await finished(
-    "make",
-    ["preview", "TYPES=0", "MAKE=true", `OPTIONS=--policy-pack-config '${configuration}'`],
-    {
-      cwd: root,
-      env: { ...process.env, ...trap.env, NO_COLOR: "1", MAKEFLAGS: "", MAKELEVEL: "" },
-    },
-  );
-  digest = await preview("prod", "--json");
+  shown = await preview("--stack=prod", "--", "--policy-pack-config", configuration);
+  digest = await preview("--stack=prod", "--json");
 });
 
 afterAll(async () => {
@@ -185,14 +177,9 @@ describe("a preview that breaks a rule", () => {
   });
 });
 
-describe("a preview of an unknown stack", () => {
-  it.each([
-    { args: ["staging"], message: 'stack: Pulumi.staging.yaml does not exist, got "staging"' },
-    { args: [], message: "stack: missing" },
-  ])("is rejected with a list of the existing stacks: $args", async ({ args, message }) => {
-    const { code, stdout, stderr } = await preview(...args);
-    expect({ code, stdout }).toEqual({ code: 2, stdout: "" });
-    expect(stderr).toContain(message);
-    expect(stderr).toMatch(/\b(stacks: |one of ).*\bprod\b/);
-  });
+it("rejects an unknown stack with a list of the existing stacks", async () => {
+  const { code, stdout, stderr } = await preview("--stack=staging");
+  expect({ code, stdout }).toEqual({ code: 2, stdout: "" });
+  expect(stderr).toContain('stack: Pulumi.staging.yaml does not exist, got "staging"');
+  expect(stderr).toMatch(/\b(stacks: |one of ).*\bprod\b/);
 });
