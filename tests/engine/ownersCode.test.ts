@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { documentedCustomFolder } from "../support/documentedCode";
 import { finished, programLinks, root } from "../support/engine";
+import { recordedComponents, recordedProject } from "../support/recordedPrograms";
 import { previewRecordedWith } from "../support/recordedState";
 
 /** Uses each line of the report of the public API: `value <name>`, or `type <name> <property> …`. */
@@ -24,7 +25,7 @@ async function typeErrors(files: Readonly<Record<string, string>>): Promise<stri
   const directory = mkdtempSync(path.join(tmpdir(), "hybrid-types-"));
   try {
     mkdirSync(path.join(directory, "custom"));
-    for (const name of [...programLinks, "policies", "tsconfig.json"]) {
+    for (const name of [...programLinks, "policies", "sdks", "tsconfig.json"]) {
       symlinkSync(path.join(root, name), path.join(directory, name));
     }
     const project = {
@@ -53,6 +54,15 @@ it("compiles the public API and the examples of the manual", async () => {
     "publicApi.ts": `import * as api from "hybrid";\n${publicApi.join("\n")}`,
   };
   expect(await typeErrors(files)).toBe("");
+});
+
+// The drill `package` compiles and previews them against the installed package.
+it("compiles the recorded programs of the manual", async () => {
+  const programs = Object.entries({ ...recordedProject(), ...recordedComponents() }).filter(
+    ([name]) => name.endsWith(".ts") && !name.endsWith(".test.ts"),
+  );
+  expect(programs.length).toBeGreaterThan(10);
+  expect(await typeErrors(Object.fromEntries(programs))).toBe("");
 });
 
 it("previews the examples of the manual without a finding that stops them", async () => {

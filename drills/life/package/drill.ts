@@ -6,6 +6,7 @@ import {
   readFileSync,
   rmSync,
   statSync,
+  writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -26,6 +27,7 @@ import { stepOf } from "../../harness/runbooks/page";
 import { isUnchanged } from "../../../lab/lab";
 import { takeDown } from "../../../lab/takeDown";
 import { copyCheckout, installChosenNpm, NpmUser, writeFiles } from "../../harness/npmUser";
+import { type Installation, useRecordedPrograms } from "./recordedPrograms";
 
 const hybrid = "node_modules/.bin/hybrid";
 
@@ -126,7 +128,8 @@ async function begin(
 }
 
 /** The examples of the components, in a stack that has only secrets, and under the owner's Jest. */
-async function useExamples(context: DrillContext, user: NpmUser, project: string): Promise<void> {
+async function useExamples(context: DrillContext, installation: Installation): Promise<void> {
+  const { user, project, secretsFile } = installation;
   const { lab } = context.stage;
   cpSync(path.join(project, "node_modules/hybrid/examples/components"), project, {
     recursive: true,
@@ -136,13 +139,9 @@ async function useExamples(context: DrillContext, user: NpmUser, project: string
     Object.entries(configOf(stackFile)).filter(([, value]) => isSecret(value)),
   );
   const secrets = stackFileYaml({ encryptionsalt: encryptionSaltOf(stackFile), config });
-  writeFiles(project, { "index.ts": 'export * from "./vault";', "secrets.yaml": secrets });
-  const options = [
-    "--config-file",
-    path.join(project, "secrets.yaml"),
-    "--policy-pack",
-    "node_modules/hybrid/policies",
-  ];
+  writeFiles(project, { "index.ts": 'export * from "./vault";' });
+  writeFileSync(secretsFile, secrets);
+  const options = ["--config-file", secretsFile, "--policy-pack", "node_modules/hybrid/policies"];
   const preview = await lab.pulumi(["preview", "--cwd", project, ...options]);
   checkEnd(context, preview, 0, "demo-vault-members", "hybrid-cluster@");
   context.runSteps.add("package#jest");
@@ -204,8 +203,12 @@ async function drill(context: DrillContext, directory: string): Promise<void> {
       code === 0 && output.includes("hcloud:index:Server ") && output.includes("hybrid-cluster@");
     context.check("its preview passes", passes || output, true);
   });
+  const installation = { user, project: fromGit, secretsFile: path.join(fromGit, "secrets.yaml") };
   await context.step("the examples run without a stack file, and under Jest", () =>
-    useExamples(context, user, fromGit),
+    useExamples(context, installation),
+  );
+  await context.step("the recorded programs of the manual compile and preview", () =>
+    useRecordedPrograms(context, installation),
   );
 
   await context.step("a clone deploys a cluster and a dynamic provider", () => {
@@ -250,6 +253,6 @@ export const packageDrill: Declaration = {
   name: "package",
   description:
     "the package runs from a tarball and from Git, and takes over the cluster of a clone",
-  tools: ["cluster", "kubectl"],
+  tools: ["cluster", "kubectl", "helm"],
   run,
 };
