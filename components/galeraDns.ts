@@ -125,8 +125,7 @@ function createNamespace(
     {
       metadata: {
         name: dnsNamespace,
-        // Until an update has replaced them, the name servers of 0.3.0 need host ports.
-        labels: { "pod-security.kubernetes.io/enforce": "privileged" },
+        labels: { "pod-security.kubernetes.io/enforce": "baseline" },
       },
     },
     { parent, dependsOn: [...dependsOn], protect: true },

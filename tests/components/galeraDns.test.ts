@@ -60,12 +60,12 @@ describe("GaleraDns", () => {
     expect(new Set(namespaces)).toEqual(new Set(["dns", "cert-manager"]));
   });
 
-  it("allows the host ports of earlier releases in its namespace", () => {
+  it("allows no access to the node in its namespace", () => {
     expect(named(recording, "dns", "kubernetes:core/v1:Namespace")).toMatchObject({
       inputs: {
         metadata: {
           name: "dns",
-          labels: { "pod-security.kubernetes.io/enforce": "privileged" },
+          labels: { "pod-security.kubernetes.io/enforce": "baseline" },
         },
       },
       opts: { protect: true },

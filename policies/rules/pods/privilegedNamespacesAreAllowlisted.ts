@@ -11,15 +11,14 @@ export const privilegedNamespacesAreAllowlisted = resourceRule(
   {
     name: "privileged-namespaces-are-allowlisted",
     description:
-      "Privileged pods are allowed only in the namespaces of drivers, of name servers, and of applications that request privileges.",
+      "Privileged pods are allowed only in the namespaces of drivers, and of applications that request privileges.",
     severity: "high",
     remediationSteps: "remove the label.",
     thresholds: {
       namespaces: nameList(
-        "Namespaces of the storage drivers, the name servers and the GPU driver.",
+        "Namespaces of the storage drivers and the GPU driver.",
         "csi-proxmox",
         "local-path-storage",
-        "dns",
         "nvidia-device-plugin",
         "gpu-operator",
       ),

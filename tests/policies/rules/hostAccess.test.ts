@@ -135,11 +135,16 @@ describeRule(privilegedNamespacesAreAllowlisted, {
     },
     { of: "a listed namespace", resources: [namespace("csi-proxmox", "privileged")] },
   ],
-  reports: ["privileged", "Privileged", ""].map((level) => ({
-    of: `level '${level}'`,
-    resources: [namespace("apps", level)],
+  reports: [
+    ["apps", "privileged"],
+    ["apps", "Privileged"],
+    ["apps", ""],
+    ["dns", "privileged"],
+  ].map(([name = "", level = ""]) => ({
+    of: `level '${level}' of ${name}`,
+    resources: [namespace(name, level)],
     findings: [
-      `Namespace 'apps': pod-security.kubernetes.io/enforce is "${level}", expected baseline or restricted`,
+      `Namespace '${name}': pod-security.kubernetes.io/enforce is "${level}", expected baseline or restricted`,
     ],
   })),
   leavesUnchecked: [{ of: "an unknown level", resources: [namespace("apps", unknown)] }],
