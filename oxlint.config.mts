@@ -247,7 +247,7 @@ const featureRules = [
   ),
   // Only the files above import these.
   forbidImports(
-    "features/{monitoring/testAlert,postgres/archive,postgres/liveEnd,postgres/recovery,postgres/session,postgres/source,postgres/target}.ts",
+    "features/{admission/refusedObjects,admission/trial,monitoring/testAlert,postgres/archive,postgres/liveEnd,postgres/recovery,postgres/session,postgres/source,postgres/target}.ts",
     [otherFolders("the parts of a feature's commands", 2, [...core, "cli"]), ...withinFeature(2)],
   ),
   forbidImports("features/*/tests/**", [], [fastCheck]),

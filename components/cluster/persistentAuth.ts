@@ -1,8 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import * as talos from "@pulumiverse/talos";
-import { deployedResources } from "../../config/base/pulumi/stackState";
-import { markOf } from "../../config/deployed/state/clusterAge";
 import type { KeyNumbers } from "../../config/sections/keyNumbers";
 import { guarded } from "../../config/problems/refusal";
 import { programCredentials } from "../certificates/credentials";
@@ -57,9 +55,7 @@ export class PersistentAuth extends pulumi.ComponentResource implements DnsCrede
     opts?: pulumi.ComponentResourceOptions,
   ) {
     const { talosVersion, sealingCertificate, sealingPrivateKey, unsealKeyCount } = args;
-    // As an input, it delays the registration until the state is read.
-    const beganAfter = deployedResources().then((state) => markOf(Object.values(state)));
-    super("hybrid:secrets:PersistentAuth", name, { talosVersion, beganAfter }, guarded(opts));
+    super("hybrid:secrets:PersistentAuth", name, { talosVersion }, guarded(opts));
     const persistent = { parent: this, protect: true };
 
     const secrets = new talos.machine.Secrets(
@@ -112,6 +108,6 @@ export class PersistentAuth extends pulumi.ComponentResource implements DnsCrede
     this.seed = pulumi.secret(seed.base64);
     this.keys = new DerivedKeys(this.seed, args.keyNumbers);
     provideLastingSecrets(name, this.keys, this);
-    this.registerOutputs({ beganAfter });
+    this.registerOutputs({});
   }
 }

@@ -2,11 +2,14 @@
 import { createHmac } from "node:crypto";
 import { existsSync } from "node:fs";
 import path from "node:path";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
+import { goesOnAfterFindings } from "../../config/base/pulumi/repairRun";
+import { restoresEnforcement } from "../../config/base/pulumi/restoreRun";
 import { exportedResources } from "../../config/base/pulumi/stackState";
-import { clusterAge } from "../../config/deployed/state/clusterAge";
+import { enforcesInReserved } from "../../config/deployed/state/admission";
 import { featureFile } from "../../config/model/features/featureFile";
 import type { PlannedFeature } from "../../config/model/features/plan";
+import { warn } from "../../config/problems/wording";
 import type { Settings } from "../../config/sections/settings";
 import type { FeatureComponent, FeatureContext } from "./context";
 import { FeatureResources } from "./featureResources";
@@ -37,12 +40,16 @@ interface FeaturesOptions {
 /** Components of features, by their keys. */
 type Created = ReadonlyMap<string, FeatureResources>;
 
-/** Reads the state only for a plan that depends on it. */
-function withPlanOfCluster(feature: PlannedFeature): PlannedFeature {
-  const { plan } = feature;
-  if (plan.inOlderCluster === undefined || clusterAge(exportedResources()) === "new")
+/** A repair or an upgrade starts no enforcement: it could refuse what Flux creates again. `hybrid up` checks that first. */
+function withPlanOfRun(feature: PlannedFeature): PlannedFeature {
+  const { key, plan } = feature;
+  if (plan.beforeEnforcement === undefined || !goesOnAfterFindings()) return feature;
+  if (restoresEnforcement(pulumi.getStack()) || enforcesInReserved(exportedResources()))
     return feature;
-  return { ...feature, plan: { ...plan, ...plan.inOlderCluster } };
+  void warn(
+    `hybrid:${key}: only warns in 'default' and the other reserved namespaces, until the next 'hybrid up' has checked their objects`,
+  );
+  return { ...feature, plan: { ...plan, ...plan.beforeEnforcement } };
 }
 
 /** @param needed the components of the features that it follows */
@@ -52,7 +59,7 @@ function createFeature(
   { settings, secrets, seed: root, keys, directory, namespaceOwners = {} }: FeaturesArgs,
   opts: FeaturesOptions,
 ): FeatureResources {
-  const feature = withPlanOfCluster(planned);
+  const feature = withPlanOfRun(planned);
   const { key, plan } = feature;
   const sources = directory && existsSync(path.join(directory, "features")) ? directory : undefined;
   const component = featureFile(key, "component", sources) as FeatureComponent | undefined;

@@ -48,6 +48,8 @@ export interface Call {
   readonly accept?: string | undefined;
   /** How long the server may be silent. Default: 30. */
   readonly seconds?: number;
+  /** Gets each warning of the API server, also with an error response. */
+  readonly onWarning?: (warning: string) => void;
 }
 
 /** For responses with status 429. */
@@ -63,6 +65,13 @@ function apiError(status: number, text: string): ApiError {
     return new ApiError(status, "", text.trim() || `HTTP status ${String(status)}`);
   }
 }
+
+/** The text of a header such as `299 - "text"`. Node reads headers as Latin-1. */
+const warningOf = (header: string): string =>
+  Buffer.from(header, "latin1")
+    .toString()
+    .replace(/^\d+ \S+ "(.*)"$/, "$1")
+    .replaceAll(/\\(.)/g, "$1");
 
 /** A connection to an API server with a client certificate, a token or an exec plugin. */
 export class Connection {
@@ -235,6 +244,8 @@ export class Connection {
           response.on("error", fail);
           response.on("end", () => {
             const text = Buffer.concat(chunks).toString();
+            for (const header of response.headersDistinct["warning"] ?? [])
+              call.onWarning?.(warningOf(header));
             resolve({ status: response.statusCode ?? 0, text, date: response.headers.date });
           });
         },

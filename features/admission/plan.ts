@@ -31,6 +31,6 @@ export function planAdmission(
     precedesApps: true,
     precedesServices: true,
     ...planFor(reservedNamespaces === "warn" ? warning : enforcing),
-    ...(reservedNamespaces === undefined && { inOlderCluster: planFor(warning) }),
+    ...(reservedNamespaces === "enforce" && { beforeEnforcement: planFor(warning) }),
   };
 }

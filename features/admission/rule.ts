@@ -2,13 +2,19 @@ import type { PlannedObject } from "../../config/model/features/plan";
 import { fieldManager } from "../../config/base/kubernetes/fieldManager";
 import { tenantLabel } from "../../config/base/kubernetes/tenantLabel";
 import { admissionPolicy, cel, type Resources } from "./policy";
-import { nameLabel, optIn, type Scope, warningIn } from "./scope";
+import { nameLabel, type Scope, warningIn } from "./scope";
 import { containersOf, isNotFromKubernetes, knativeConditions, podTemplateOf } from "./workloads";
 
 /** The annotation `exempt.hybrid.cluster/<rule>` exempts an object, or a namespace. Its value is the reason. */
 export const exemptionPrefix = "exempt.hybrid.cluster/";
 /** As for an exemption of the pack. */
 const shortestReason = 10;
+
+const exemptionHint = " To accept it, give the object or its namespace";
+
+/** A refusal without its last sentence, which is the same for each rule. */
+export const withoutExemptionHint = (message: string): string =>
+  message.split(exemptionHint)[0] ?? message;
 
 /** CEL for an object, before or after a request. The parts of a pod are empty for other kinds than workloads. */
 export interface Parts {
@@ -79,7 +85,7 @@ function partsOf(source: string, prefix: string): readonly [Parts, Record<string
 
 /**
  * The policy of a rule. It refuses only what a request adds, so an older object can still be changed. A warning names
- * the older violations too: they would stop the object's recreation.
+ * the older violations too: they would stop the object's recreation. `trial.ts` empties the variable `known` for that.
  */
 export function policyOf(rule: Rule, { platform, warned }: Scope): readonly PlannedObject[] {
   const key = `${exemptionPrefix}${rule.name}`;
@@ -89,10 +95,10 @@ export function policyOf(rule: Rule, { platform, warned }: Scope): readonly Plan
     `${reasonOf(object)}.trim().size() >= ${shortestReason}`;
   const [after, variablesAfter] = partsOf("object", "new");
   const [before, variablesBefore] = partsOf("oldObject", "old");
-  const exempt = ` To accept it, give the object or its namespace the annotation ${key} with a reason of at least ${shortestReason} characters.`;
+  const exempt = `${exemptionHint} the annotation ${key} with a reason of at least ${shortestReason} characters.`;
   const isWarned = `request.?namespace.orValue('') in ${cel(warned)}`;
   const ifWarned = (expression: string): string => (warned.length > 0 ? expression : "");
-  const notEnforced = ` This namespace only warns, until the stack file has ${optIn}.`;
+  const notEnforced = " This namespace only warns: see reservedNamespaces in hybrid:admission.";
   const objects = admissionPolicy({
     name: `hybrid-${rule.name}`,
     resources: rule.resources,

@@ -17,10 +17,8 @@ export const admissionSchema = z
       .describe("Installs Gatekeeper, for your own rules in Rego."),
     reservedNamespaces: z
       .enum(["enforce", "warn"])
-      .optional()
-      .describe(
-        "For `default`, and the other reserved namespaces that the platform does not use. Default: `enforce`, and `warn` in a cluster that began with release 0.7.0 or earlier.",
-      ),
+      .default("enforce")
+      .describe("For `default`, and the other reserved namespaces that the platform does not use."),
   })
   .describe(
     "The API server applies rules of the policy pack to kubectl, Helm and Flux (docs/features/admission.md).",

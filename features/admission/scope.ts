@@ -16,11 +16,8 @@ export interface Scope {
 
 export const nameLabel = "kubernetes.io/metadata.name";
 
-/** The setting that ends the warnings. */
-export const optIn = "'reservedNamespaces: enforce' in hybrid:admission";
-
 /** The end of the name of each binding that warns. */
-export const warningSuffix = "-warn";
+const warningSuffix = "-warn";
 
 /** The namespaces that Kubernetes, the core and the enabled features use, without those of tenants. */
 export function platformNamespaces(
@@ -35,7 +32,7 @@ export function platformNamespaces(
   return [...new Set([...usedCoreNamespaces(core), ...ofGatekeeper, ...ofFeatures])].sort();
 }
 
-/** The reserved namespaces that the platform does not use. Up to release 0.7.0, admission skipped them. */
+/** The reserved namespaces that the platform does not use. */
 export const unusedNamespaces = (platform: readonly string[]): readonly string[] =>
   [...new Set([...coreNamespaces, gatekeeper.namespace])]
     .filter((name) => !platform.includes(name))

@@ -54,7 +54,7 @@ function disturbance({ resources }: Plan, server: PlannedResource): string | und
 }
 
 /** Names the devices that lose their access, and warns if the run cuts the tunnel of this machine. */
-const notes: UpNotes = (plan) => {
+const notes = (plan: Plan): readonly string[] => {
   const server = plan.resources.find(({ before }) => admissionOf(before) !== undefined);
   const [before, after] = [server?.before, server?.after].map(admissionOf);
   if (server === undefined || before === undefined) return [];
@@ -77,4 +77,4 @@ const notes: UpNotes = (plan) => {
   ];
 };
 
-export default notes;
+export default notes satisfies UpNotes;

@@ -66,7 +66,7 @@ describe("PersistentAuth", () => {
 
   it("has no secrets in its own inputs", async () => {
     const component = (await recorded()).find(({ custom }) => !custom);
-    expect(component?.inputs).toEqual({ talosVersion: "v1.13.9", beganAfter: "0.7.0" });
+    expect(component?.inputs).toEqual({ talosVersion: "v1.13.9" });
   });
 
   it("creates an unseal key of 32 bytes", async () => {

@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { changesOnlyFirewall } from "../../cli/deploy/guard/restarts";
 import { versionChanges } from "../../cli/deploy/preview/versionChanges";
-import { objectAt, objectsAt, textAt } from "../../config/base/json";
+import { type Json, objectAt, objectsAt, textAt } from "../../config/base/json";
 import { withoutEmptyValues } from "../../config/base/kubernetes/emptyValues";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { enforcesInReserved, isOfAdmission } from "../../config/deployed/state/admission";
 import { versionKeys } from "../../config/deployed/state/versions";
 import {
   type RecordedPreview,
@@ -123,18 +124,13 @@ describe.each(recordedReleases)("a cluster that %s deployed, with no talosVersio
     expect(losses(steps)).toEqual([]);
   });
 
-  if (release !== "09aa349a") {
-    it("stays an older cluster, in which admission only warns in default", () => {
-      const auth = preview.steps.find(({ type }) => type === resourceType.persistentAuth);
-      expect(Object.keys(auth?.new?.inputs ?? {})).toEqual(["talosVersion"]);
-      const hasAdmission = preview.steps.some(({ urn }) => urn.includes(":feature:admission::"));
-      const warns = preview.steps.some(({ urn }) => /:feature:admission\$.*-warn$/.test(urn));
-      expect([warns, preview.stdout.includes("reservedNamespaces: enforce")]).toEqual([
-        hasAdmission,
-        hasAdmission,
-      ]);
-    });
-  }
+  it("lets admission enforce in default, if it has admission", () => {
+    const ofAdmission = preview.steps.filter(({ urn }) => isOfAdmission(urn));
+    const planned = ofAdmission.flatMap(({ op, urn, type, new: state }) =>
+      op === "delete" ? [] : { urn, type, inputs: (state?.inputs ?? {}) as Json },
+    );
+    expect(enforcesInReserved(planned)).toBe(ofAdmission.length > 0);
+  });
 
   it("keeps the versions of Talos and Kubernetes", () => {
     expectSameVersions(preview.steps);

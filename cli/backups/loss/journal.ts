@@ -20,6 +20,8 @@ export interface RestoreJournal {
   readonly lostResources: readonly string[];
   /** The ID of the last recovery that the cluster had at the time of the plan. */
   readonly follows?: string | undefined;
+  /** Whether admission enforced in the reserved namespaces. The state loses that fact with the objects of a lost cluster. */
+  readonly enforcesInReserved?: boolean;
   /** The old stack of a move. */
   readonly movedFrom?: string;
 }

@@ -2,6 +2,7 @@ import path from "node:path";
 import { formatProblem } from "../../../config/problems/configError";
 import { messageOf } from "../../../config/base/messageOf";
 import { stackNames } from "../../../config/base/pulumi/stackNames";
+import { enforcesInReserved } from "../../../config/deployed/state/admission";
 import { readJournal, type RestoreJournal, writeJournal } from "../../backups/loss/journal";
 import { RestoreRecord, steps } from "../../backups/loss/record";
 import { requireCurrentImports } from "../../backups/state/requiredEdits";
@@ -185,7 +186,9 @@ export async function run(typed: RestoreInvocation): Promise<number> {
     planned.consent,
   );
   await applyEdits(planned, found.edits);
-  const next = { ...journal, ...proposed };
+  const wasEnforcing =
+    journal?.enforcesInReserved === true || enforcesInReserved(opened.state.resourcesNow());
+  const next = { ...journal, ...proposed, ...(wasEnforcing && { enforcesInReserved: true }) };
   writeJournal(target, next);
   return carryOut(await openStack(target), next, journal !== undefined);
 }

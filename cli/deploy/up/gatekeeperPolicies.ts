@@ -2,10 +2,10 @@ import path from "node:path";
 import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import { messageOf } from "../../../config/base/messageOf";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { featureType } from "../../../config/deployed/state/features";
+import { isOfAdmission } from "../../../config/deployed/state/admission";
 import type { Cluster } from "../../stack/cluster/cluster";
 import { isDeleted, nameOf } from "../../stack/cluster/objects";
-import type { Plan, PlannedResource } from "../guard/plan";
+import type { Plan } from "../guard/plan";
 import type { UpContext } from "./context";
 
 /*
@@ -16,9 +16,6 @@ import type { UpContext } from "./context";
 const collections = ["validatingadmissionpolicybindings", "validatingadmissionpolicies"].map(
   (plural) => `/apis/admissionregistration.k8s.io/v1/${plural}`,
 );
-
-const isOfAdmission = ({ urn }: PlannedResource): boolean =>
-  urn.includes(`:${featureType("admission")}$`);
 
 const gatekeeperGroup = /^(templates|constraints)\.gatekeeper\.sh\//;
 
@@ -51,7 +48,7 @@ export async function removeGatekeeperPolicies(
   context: Pick<UpContext, "administrator" | "progress">,
   plan: Plan,
 ): Promise<void> {
-  const ofAdmission = plan.resources.filter(isOfAdmission);
+  const ofAdmission = plan.resources.filter(({ urn }) => isOfAdmission(urn));
   // Gatekeeper is the only release of the feature.
   const release = ofAdmission.find(({ type }) => type === resourceType.release);
   const keepsGatekeeper = release !== undefined && release.action !== "delete";

@@ -199,7 +199,7 @@ export async function prepare(
   }
   for (const note of migrationNotes(previewed)) progress.say(note);
   for (const note of updateNotes(context, plan)) progress.say(note);
-  for (const note of featureNotes(plan)) progress.say(note);
+  for (const note of await featureNotes(plan, context)) progress.say(note);
   const { pendingRevisions } = unrecorded;
   for (const note of revisionNotes(pendingRevisions, plan)) progress.say(note);
   const reused = await reusedNames(context, plan);

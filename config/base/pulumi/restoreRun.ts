@@ -33,6 +33,10 @@ export const restoredImages = (stack: string): JsonObject =>
 export const restoresNewCluster = (stack: string): boolean =>
   journalOf(stack)["isNewCluster"] === true;
 
+/** For the program: whether admission enforced in the reserved namespaces of the cluster that a restore brings back. */
+export const restoresEnforcement = (stack: string): boolean =>
+  journalOf(stack)["enforcesInReserved"] === true;
+
 export const recordName = "hybrid-restore";
 export const recordNamespace = "kube-system";
 export const recordPath = `/api/v1/namespaces/${recordNamespace}/configmaps/${recordName}`;

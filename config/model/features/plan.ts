@@ -174,8 +174,8 @@ export interface Plan {
    * needs no other feature, and is created without waiting for Vault.
    */
   readonly precedesServices?: true;
-  /** What a cluster that began with release 0.7.0 or earlier gets instead. */
-  readonly inOlderCluster?: Pick<Plan, "prerequisites" | "releases">;
+  /** What a repair or an upgrade deploys instead, while admission does not yet enforce in the reserved namespaces. */
+  readonly beforeEnforcement?: Pick<Plan, "prerequisites" | "releases">;
   /** Keys of features that it is created after if they are on. It needs none of them. */
   readonly follows?: readonly string[];
   readonly fixedSettings?: readonly PlannedFixedSetting[];

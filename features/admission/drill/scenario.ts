@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
-import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
+import { type JsonObject, textAt } from "../../../config/base/json";
 import { root } from "../../../config/base/root";
 import {
   agree,
@@ -53,8 +53,7 @@ const credential = "has a credential in variable DB_PASSWORD";
 const foreign = `image ${foreignImage}: expected one of`;
 const ofPolicy = "ValidatingAdmissionPolicy";
 
-const hasNote = ({ output }: Typed): boolean =>
-  /began\s+with\s+release\s+0\.7\.0.*'reservedNamespaces:\s+enforce'/s.test(output);
+const startsToEnforce = ({ output }: Typed): boolean => /starts\s+to\s+enforce/.test(output);
 
 async function installDeployed({ real, shell }: Scenario): Promise<void> {
   await real.install(await shell.deployedValues());
@@ -127,32 +126,37 @@ async function deployRelease(scenario: Scenario): Promise<void> {
   await awaitGenerated(scenario, 2);
 }
 
+/** `hybrid up` names the Deployment `web`, and deploys nothing. */
+async function checkStop(scenario: Scenario): Promise<void> {
+  const { context, shell } = scenario;
+  const audit = async (): Promise<boolean> =>
+    /^default\/web: .*expected one of/m.test(await shell.type(manualBlock("violations[*]")));
+  await context.eventually("the audit reports the Deployment", true, audit, waitSeconds);
+  const end = await shell.owner.hybrid(up(true));
+  context.measure("its output", `\n${end.output}`);
+  checkEnd(context, end, 1, "Deployment default/web", credential, foreign, "Nothing was deployed");
+  context.check("it names a pod of the Deployment", end.output.includes("Pod default/"), false);
+}
+
 async function update(scenario: Scenario): Promise<void> {
   const { context, shell } = scenario;
   shell.owner.install(root);
   useChartOfModule(shell.owner);
-  const end = await shell.owner.hybrid(up(true));
-  context.measure("its output", `\n${end.output}`);
-  requireEnd(context, end, 0);
-  context.check("it names the opt-in", hasNote(end), true);
+  await checkStop(scenario);
+  await checkDefault(scenario, "accepted");
+  await shell.type(manualBlock("reservedNamespaces warn"));
+  requireEnd(context, await shell.owner.hybrid(up(true)), 0);
   await installDeployed(scenario);
   await awaitGenerated(scenario, 0);
   await shell.awaitVerdict("a pod without a team", podWithoutTeam, missingTeam, "refused");
   await shell.type("kubectl delete needsteam pods-need-team");
   await checkDefault(scenario, "warned");
   await checkNewPod(scenario, "warned");
-  const listed = await shell.attempt(manualBlock("--dry-run=server"));
-  context.measure("the manual's list", `\n${listed.output}`);
-  checkEnd(context, listed, 0, credential, "only warns, until the stack file has");
-
-  const again = await shell.attempt(
-    `pulumi up --stack ${stack} --yes --skip-preview --expect-no-changes`,
-  );
-  checkEnd(context, again, 0);
-  context.check("the next run repeats the note", hasNote(again), false);
-  const audit = async (): Promise<boolean> =>
-    /^default\/web: .*expected one of/m.test(await shell.type(manualBlock("violations[*]")));
-  await context.eventually("the audit reports the Deployment", true, audit, waitSeconds);
+  // The backup then has a stack file that enforces, and a state that does not.
+  shell.owner.edit((file) => {
+    file.deleteIn(["config", "hybrid:admission", "reservedNamespaces"]);
+  });
+  requireEnd(context, await shell.owner.hybrid(["state", "backup"]), 0);
 }
 
 async function restore(scenario: Scenario): Promise<void> {
@@ -166,20 +170,24 @@ async function restore(scenario: Scenario): Promise<void> {
   await shell.check("the former Deployment", createFaultyDeployment, credential, "warned");
 }
 
-async function optIn(scenario: Scenario): Promise<void> {
+async function enforce(scenario: Scenario): Promise<void> {
   const { context, shell } = scenario;
-  const section = objectAt(
-    parse(manualBlock("reservedNamespaces")) as JsonObject,
-    "hybrid:admission",
-  );
-  shell.owner.edit((file) => {
-    file.setIn(["config", "hybrid:admission"], { ...choice.sections.admission, ...section });
-  });
-  requireEnd(context, await shell.owner.hybrid(up(true)), 0);
+  await checkStop(scenario);
+  await shell.type("kubectl delete deployment web --cascade foreground");
+  const end = await shell.owner.hybrid(up(true));
+  requireEnd(context, end, 0);
+  context.check("it reports the start", startsToEnforce(end), true);
   await installDeployed(scenario);
   await awaitConstraint(shell);
   await checkDefault(scenario, "refused");
-  await checkNewPod(scenario, "accepted");
+}
+
+async function restoreEnforcing(scenario: Scenario): Promise<void> {
+  const { context, estate, real, shell } = scenario;
+  await real.stop();
+  burnHome(estate);
+  requireEnd(context, await restoreAtNewHome(estate, shell.owner), 0, `${stack}: restored`);
+  await shell.awaitVerdict("a password in default", podWithPassword, credential, "refused");
 }
 
 async function deployNew(scenario: Scenario): Promise<void> {
@@ -190,7 +198,7 @@ async function deployNew(scenario: Scenario): Promise<void> {
   await initStack(estate, shell.owner, { ...choice, name: newStack });
   const end = await shell.owner.hybrid([...up(true), "--stack", newStack]);
   requireEnd(context, end, 0);
-  context.check("it has the note for older clusters", hasNote(end), false);
+  context.check("it checks existing objects", startsToEnforce(end), false);
   await installDeployed(scenario);
   await followManual(scenario);
   await checkDefault(scenario, "refused");
@@ -301,10 +309,11 @@ async function run(context: DrillContext, estate: Estate): Promise<void> {
   try {
     const older = onNewLaptop(stack);
     await context.step("0.7.0 skips default, and generates a policy", () => deployRelease(older));
-    await context.step("after the update, default only warns", () => update(older));
+    await context.step("the update stops, until the owner sets warn", () => update(older));
     const restored = onNewLaptop(stack);
-    await context.step("so does the restored cluster", () => restore(restored));
-    await context.step("its owner opts in", () => optIn(restored));
+    await context.step("a restore does not start to enforce", () => restore(restored));
+    await context.step("hybrid up does, without the Deployment", () => enforce(restored));
+    await context.step("a restore keeps that", () => restoreEnforcing(onNewLaptop(stack)));
     const next = onNewLaptop(newStack);
     await context.step("a new cluster refuses at once", () => deployNew(next));
     await context.step("a constraint changes, and Gatekeeper restarts", () =>
@@ -319,7 +328,7 @@ async function run(context: DrillContext, estate: Estate): Promise<void> {
 export const gatekeeperDrill: Declaration = {
   name: "gatekeeper",
   description:
-    "the real Gatekeeper follows the manual, and leaves no policy; default refuses in a new cluster, and warns in one of 0.7.0",
+    "the real Gatekeeper follows the manual, and leaves no policy; hybrid up names the violators before default refuses",
   tools: [...backupTools, "gatekeeper"],
   missing: () => missingPrerequisites({ commands: { age: "age" } }),
   run: (context) => withEstate(context, (estate) => run(context, estate)),

@@ -1,19 +1,33 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { hybridStack } from "../../../api";
-import { carriedResources } from "../../../cli/commands/restore/move/keys";
-import { fatesOf } from "../../../cli/stack/state/resources";
 import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { upgradeVariable } from "../../../config/base/pulumi/repairRun";
+import { restoreVariable } from "../../../config/base/pulumi/restoreRun";
 import { parseState } from "../../../config/base/pulumi/state";
 import { root } from "../../../config/base/root";
-import { clusterAge, markOf } from "../../../config/deployed/state/clusterAge";
+import {
+  enforcesInReserved,
+  isOfAdmission,
+  specialNamespaces,
+} from "../../../config/deployed/state/admission";
 import type { Plan } from "../../../config/model/features/plan";
 import { parseSettings } from "../../../config/stackSettings";
 import { type Rendered, renderStack } from "../../../tests/support/renderStack";
 import { features } from "../..";
-import { admissionSchema } from "../schema";
-import { scopeNote } from "../scopeNote";
+import check from "../up";
+
+let mockState: readonly JsonObject[] | undefined = [];
+let mockJournalEnforces = false;
+jest.mock("../../../config/base/pulumi/stackState", () => ({
+  ...jest.requireActual<object>("../../../config/base/pulumi/stackState"),
+  exportedResources: () => mockState,
+}));
+jest.mock("../../../config/base/pulumi/restoreRun", () => ({
+  ...jest.requireActual<object>("../../../config/base/pulumi/restoreRun"),
+  restoresEnforcement: () => mockJournalEnforces,
+}));
 
 const textOf = (file: string): string => readFileSync(path.join(root, file), "utf8");
 const exampleWith = (shape: string, admission: string): string =>
@@ -94,72 +108,123 @@ describe("a new cluster", () => {
   });
 });
 
-it("stays a new cluster if its first deployment is killed before the state has the mark", () => {
-  const killed = [{ type: resourceType.stack }, { type: resourceType.persistentAuth }];
-  expect([clusterAge(killed), markOf(killed)]).toEqual(["new", markOf([])]);
-});
+const recorded = (commit: string): readonly JsonObject[] =>
+  parseState(textOf(`tests/compatibility/${commit}/state.json`)).deployment
+    .resources as unknown as readonly JsonObject[];
 
-describe("a cluster of 0.7.0", () => {
-  const state = parseState(textOf("tests/compatibility/50898b88/state.json"));
-  const resources = state.deployment.resources as unknown as readonly JsonObject[];
-  const marked = resources.map((resource) =>
-    resource["type"] === resourceType.persistentAuth
-      ? { ...resource, outputs: { beganAfter: markOf([]) ?? "" } }
-      : resource,
-  );
-  const unset = admissionSchema.parse({});
+/** The resources of admission, as a state has them. */
+async function deploymentOf(admission: string): Promise<readonly JsonObject[]> {
+  const rendered = await renderStack(exampleWith("one-vm", admission), hybridStack);
+  return rendered
+    .filter((resource) => isIn("admission", resource))
+    .map(({ type, name, inputs }) => ({
+      urn: `urn:pulumi:main::hybrid::hybrid:feature:admission$${type}::${name}`,
+      type,
+      inputs,
+    }));
+}
 
-  it("is refused nothing in a namespace that this release skipped", () => {
-    const policy = resources.find(({ urn }) => /Policy::.*hybrid-host-access/.test(urn as string));
-    const formerly = selectedBy(policy?.["inputs"], "matchConstraints");
-    const plan = planOf(textOf("tests/compatibility/50898b88/Pulumi.prod.yaml"));
+describe("the enforcement in the reserved namespaces", () => {
+  const states: Record<string, readonly JsonObject[] | undefined> = {
+    "0.8.0": recorded("09aa349a"),
+    "0.7.0": recorded("50898b88"),
+    "0.4.0": recorded("2984b9e6"),
+    "no admission": recorded("f328bef9"),
+    "a lost cluster": [],
+    "an unreadable state": undefined,
+  };
+  const modeOf = (resources: readonly JsonObject[]): readonly boolean[] => {
+    const release = resources.filter(({ type }) => type === resourceType.release);
+    expect(release).toHaveLength(1);
+    return [enforcesInReserved(resources), enforcesInReserved(release)];
+  };
+  /** The other resources of a release can need a migration first. */
+  const ofAdmissionIn = (name: string): readonly JsonObject[] | undefined =>
+    states[name]?.filter((resource) => isOfAdmission(textAt(resource, "urn")));
+  const { env } = process;
+
+  beforeAll(async () => {
+    jest.spyOn(console, "warn").mockReturnValue();
+    states["enforce"] = await deploymentOf("{ gatekeeper: true }");
+    states["warn"] = await deploymentOf("{ gatekeeper: true, reservedNamespaces: warn }");
+  });
+  afterEach(() => {
+    process.env = env;
+    mockState = [];
+    mockJournalEnforces = false;
+  });
+
+  it("is the default of the policies and of Gatekeeper, whatever the state has", async () => {
+    mockState = ofAdmissionIn("0.7.0");
+    expect(modeOf(await deploymentOf("{ gatekeeper: true }"))).toEqual([true, true]);
+    expect(modeOf(states["warn"] ?? [])).toEqual([false, false]);
+  });
+
+  it("is found in a state only where it has begun", () => {
+    const enforcing = Object.keys(states).filter((name) => enforcesInReserved(states[name]));
+    expect(enforcing).toEqual(["0.8.0", "enforce"]);
+  });
+
+  it.each([
+    [restoreVariable, "0.7.0", false],
+    [restoreVariable, "a lost cluster", false],
+    [restoreVariable, "an unreadable state", false],
+    [restoreVariable, "enforce", true],
+    [upgradeVariable, "warn", false],
+    [upgradeVariable, "enforce", true],
+  ])("in a run with %s and the state of %s: %s", async (variable, state, enforces) => {
+    process.env = { ...env, [variable]: variable === upgradeVariable ? "{}" : "true" };
+    mockState = ofAdmissionIn(state);
+    expect(modeOf(await deploymentOf("{ gatekeeper: true }"))).toEqual([enforces, enforces]);
+  });
+
+  it("returns with a lost cluster that had it", async () => {
+    process.env = { ...env, [restoreVariable]: "true" };
+    mockJournalEnforces = true;
+    expect(modeOf(await deploymentOf("{ gatekeeper: true }"))).toEqual([true, true]);
+  });
+
+  it("with `warn`, refuses nothing in a namespace that 0.7.0 skipped", () => {
+    const stackFile = textOf("tests/compatibility/50898b88/Pulumi.prod.yaml");
     const { prerequisites: [denying, warning, updated] = [], releases = [] } =
-      plan.inOlderCluster ?? {};
+      planOf(stackFile).beforeEnforcement ?? {};
+    const formerly = specialNamespaces(recorded("50898b88")) ?? [];
     const warned = selectedBy(warning, "matchResources");
     expect(warned).toEqual(["default", "gpu-operator", "kube-public"]);
     expect(selectedBy(denying, "matchResources")).toEqual(warned);
     expect([...selectedBy(updated, "matchConstraints"), ...warned]).toEqual(
-      expect.arrayContaining(formerly),
+      expect.arrayContaining([...formerly]),
     );
-    expect(skippedByWebhook(releases[0]?.values)).toEqual(expect.arrayContaining(formerly));
-    expect(skippedByWebhook(plan.releases?.[0]?.values)).not.toContain("default");
+    expect(skippedByWebhook(releases[0]?.values)).toEqual(expect.arrayContaining([...formerly]));
   });
 
-  it.each([
-    ["enforce", false],
-    ["warn", true],
-  ])("follows 'reservedNamespaces: %s', as a new one does", (value, warns) => {
-    const plan = planOf(exampleWith("one-vm", `{ reservedNamespaces: ${value} }`));
-    expect(plan.inOlderCluster).toBeUndefined();
-    expect(JSON.stringify(plan).includes('"Warn"')).toBe(warns);
-  });
+  describe("in hybrid up", () => {
+    const administrator = () => Promise.reject(new Error("no API server responds"));
+    const context = { stack: "main", administrator, interruption: new AbortController().signal };
+    const up = async (before: string, after: string): Promise<readonly string[]> => {
+      const on = (side: string, name: string) =>
+        (states[name] ?? []).map(({ urn, type, inputs }) => ({ urn, type, [side]: { inputs } }));
+      const resources = [...on("before", before), ...on("after", after)];
+      return check({ stack: "main", resources } as never, context as never);
+    };
 
-  it.each([
-    ["older", resources],
-    ["new", marked],
-  ])("stays %s after a destroy, and after a restore into another stack", (age, deployed) => {
-    const all = deployed as unknown as typeof state.deployment.resources;
-    const moved = carriedResources(
-      { ...state, deployment: { ...state.deployment, resources: all } },
-      { stack: "prod", cluster: "hybrid" },
-      { stack: "next", cluster: "other" },
+    it.each(["0.7.0", "no admission", "warn"])(
+      "does not start after %s if the cluster cannot be checked",
+      async (before) => {
+        await expect(up(before, "enforce")).rejects.toThrow(
+          /could not be checked: no API server responds\. Nothing was deployed.*reservedNamespaces warn/s,
+        );
+      },
     );
-    const left = [fatesOf(all).kept, moved] as unknown as readonly JsonObject[][];
-    expect(
-      left.map((kept) => kept.some(({ type }) => type === resourceType.persistentAuth)),
-    ).toEqual([true, true]);
-    expect(left.map(clusterAge)).toEqual([age, age]);
-  });
 
-  it("is told the opt-in by the run that starts the warnings, and by no other", () => {
-    const binding = { urn: "::hybrid:feature:admission$kubernetes:Binding::hybrid-rule-warn" };
-    expect(scopeNote(unset, () => resources)).toContain("'reservedNamespaces: enforce'");
-    for (const other of [[...resources, binding], marked, []])
-      expect(scopeNote(unset, () => other)).toBeUndefined();
-    expect(scopeNote({ ...unset, reservedNamespaces: "warn" }, () => resources)).toBeUndefined();
-  });
-
-  it("is assumed, with a warning, if the state cannot be read", () => {
-    expect(scopeNote(unset, () => undefined)).toContain("'pulumi stack export' failed");
+    it.each([
+      ["a lost cluster", "enforce"],
+      ["enforce", "enforce"],
+      ["enforce", "warn"],
+      ["0.7.0", "warn"],
+      ["warn", "no admission"],
+    ])("asks no cluster from %s to %s", async (before, after) => {
+      expect(await up(before, after)).toEqual([]);
+    });
   });
 });

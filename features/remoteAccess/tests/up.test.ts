@@ -1,7 +1,7 @@
 import os from "node:os";
 import type { PlannedResource } from "../../../cli/deploy/guard/plan";
-import { featureNotes } from "../../../cli/deploy/up/featureNotes";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import notes from "../up";
 import { laptop, phone, settingsWith } from "./stack";
 
 const deployed = { devices: [laptop, phone], proxmox: ["192.168.1.2"] };
@@ -21,7 +21,6 @@ function notesOn(
     .spyOn(os, "networkInterfaces")
     .mockReturnValue({ hybrid: [{ address } as os.NetworkInterfaceInfo] });
   const resources = [
-    { urn: "urn:pulumi:main::hybrid::hybrid:feature:remoteAccess::a" },
     {
       urn: "server",
       action: own === deployed ? "same" : "update",
@@ -30,7 +29,7 @@ function notesOn(
     },
     ...others,
   ] as PlannedResource[];
-  return featureNotes({ stack: "main", resources }).join("\n");
+  return notes({ stack: "main", resources }).join("\n");
 }
 
 afterEach(() => jest.restoreAllMocks());

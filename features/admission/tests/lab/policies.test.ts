@@ -47,7 +47,8 @@ const placed = (object: ApiObject, namespace: string, metadata: JsonObject = {})
 const withPod = (object: ApiObject, spec: JsonObject): ApiObject =>
   changed(object, { spec: { template: { spec } } });
 
-const plan = planAdmission({ requiredLabels: ["owner"], gatekeeper: false }, core, []);
+const planWith = (reservedNamespaces: "enforce" | "warn") =>
+  planAdmission({ requiredLabels: ["owner"], gatekeeper: false, reservedNamespaces }, core, []);
 
 /** It breaks two rules. */
 const faulty = workload("Deployment", { hostPID: true }, { podLabels: { app: "web" } });
@@ -148,7 +149,7 @@ describeWithControlPlane("the admission policies", () => {
       owner.get({ apiVersion: "v1", kind: "ServiceAccount", namespace: "own", name: "default" }),
     );
 
-    await create(plan.prerequisites ?? []);
+    await create(planWith("enforce").prerequisites ?? []);
     await create(constraint);
     // The API server loads policies in order, within a second.
     await until("the policies", async () =>
@@ -291,7 +292,7 @@ describeWithControlPlane("the admission policies", () => {
   );
 
   // The last test, because it changes the policies.
-  it("refuses in the reserved namespaces, and in an older cluster only outside of them", async () => {
+  it("refuses in the reserved namespaces, and with `warn` only outside of them", async () => {
     const inReserved = [
       placed(hostPid, "default"),
       placed(hostPid, "kube-public"),
@@ -302,7 +303,7 @@ describeWithControlPlane("the admission policies", () => {
       (await Promise.all(inReserved.map((object) => verdictOf(object)))).flat().length;
     expect(await refusedCount()).toBe(inReserved.length);
 
-    await create(plan.inOlderCluster?.prerequisites ?? []);
+    await create(planWith("warn").prerequisites ?? []);
     await until("the warnings", async () => ((await refusedCount()) === 0 ? true : undefined));
     for (const { object, rules } of table) expect(await verdictOf(object)).toEqual(rules);
     expect(await refusalOf(hostPid)).not.toContain("only warns");
