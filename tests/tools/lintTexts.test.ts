@@ -16,6 +16,11 @@ it.each([
     ['npm install --prefix . "$(tools/packageUrl.sh)"', "- run: npm ci", "git pull && npm ci"],
   ],
   [
+    "api.ts",
+    '// powerdns-operator 0.6.0 takes requests from 0.0.0.0/0, in `version: "0.7.0"`',
+    ["// Up to 0.3.0, it differed", "/** 0.7.0 wrote it. */", "// as earlier releases did"],
+  ],
+  [
     "Makefile",
     "read -r line; declare -a list",
     [

@@ -1,5 +1,5 @@
 "use strict";
-/* Lints what Oxlint and ShellCheck cannot: the commands in pages and messages, and the version of Bash. */
+/* Lints what Oxlint and ShellCheck cannot: the commands in pages and messages, the version of Bash, and the names of releases. */
 const { globSync, readFileSync } = require("node:fs");
 
 const exclude = (name) => /(^|\/)(node_modules|tests)$/.test(name);
@@ -13,7 +13,26 @@ const texts = globSync(
   { exclude },
 );
 
+const outsideMigrations = globSync(
+  [
+    "{api,index}.ts",
+    "{catalog,cli,components,config,features,lab,policies,simulation,tools}/**/*.{ts,js,sh,py}",
+  ],
+  { exclude: (name) => exclude(name) || /(^|\/)(drill(\.ts)?|lintTexts\.js)$/.test(name) },
+);
+
 const rules = [
+  {
+    files: outsideMigrations,
+    // Another program has its name before its version, or the version is a text in quotes.
+    patterns: [
+      /\b(hybrid|[Rr]eleases?|[Uu]p to|[Ss]ince|[Uu]ntil|[Bb]efore|[Aa]fter|of|in|from|than|with) 0\.\d+\.\d+\b(?!\.\d)/,
+      /(\/\/|\*|#|\.) 0\.\d+\.\d+ [a-z]/,
+      /\b([Ee]arlier|[Ff]ormer) releases?\b/,
+    ],
+    problem: "names a release of hybrid",
+    fix: "move what knows its stored data to migrations/, or delete it",
+  },
   {
     files: texts,
     patterns: [/\b(npx|npm (exec|x|i|install|add))( -\S+)* hybrid(?![\w.-])(?!@[^\d~^l])/],
