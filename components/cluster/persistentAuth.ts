@@ -41,7 +41,7 @@ export class PersistentAuth extends pulumi.ComponentResource implements DnsCrede
   /** Unseal keys of Vault: 32 random bytes each, in base64. The last one is current. */
   public readonly unsealKeys: readonly [pulumi.Output<string>, ...pulumi.Output<string>[]];
   public readonly databasePasswords: Readonly<Record<DatabaseAccount, pulumi.Output<string>>>;
-  /** Decrypts the backups of volumes that 0.2.0 and 0.3.0 wrote. */
+  /** Decrypts the repositories of `migrations/backups/oldRepositories.ts`. */
   public readonly appBackupPassword: pulumi.Output<string>;
   /** Grants write access to all DNS records. */
   public readonly dnsApiKey: pulumi.Output<string>;
