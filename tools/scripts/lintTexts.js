@@ -26,7 +26,7 @@ const rules = [
     files: outsideMigrations,
     // Another program has its name before its version, or the version is a text in quotes.
     patterns: [
-      /\b(hybrid|[Rr]eleases?|[Uu]p to|[Ss]ince|[Uu]ntil|[Bb]efore|[Aa]fter|of|in|from|than|with) 0\.\d+\.\d+\b(?!\.\d)/,
+      /\b(hybrid|[Rr]eleases?|[Uu]p to|[Ss]ince|[Uu]ntil|[Bb]efore|[Aa]fter|of|in|from|than|that|with|and|or|to|by) 0\.\d+\.\d+\b(?!\.\d)/,
       /(\/\/|\*|#|\.) 0\.\d+\.\d+ [a-z]/,
       /\b([Ee]arlier|[Ff]ormer) releases?\b/,
     ],
