@@ -115,6 +115,7 @@ describeRule(claimsPerSiteAreBounded, {
     },
     {
       of: "a claim times its replicas",
+      config: { homeVolumes: 24 },
       resources: [statefulSet("a", {}, claimSpec("proxmox", "1Gi"), { replicas: 25 })],
       findings: [
         "volumes of site home: are 25 with 25 GiB in all, expected at most 24 with 2000 GiB",
