@@ -22,11 +22,8 @@ import {
   validatedSettings,
 } from "../../config/settingsInCode";
 import { namespace } from "../../config/file/stackKeys";
-import {
-  type HeldVersions,
-  parseHeldVersions,
-  upgradeVariable,
-} from "../../config/deployed/state/upgradeRun";
+import { upgradeVariable } from "../../config/base/pulumi/repairRun";
+import { type HeldVersions, parseHeldVersions } from "../../config/deployed/state/upgradeRun";
 import { valueAtPath } from "../../config/base/values";
 import { declarationsOf } from "../routing/declarations";
 import { guardAppData } from "../apps/guard";

@@ -172,7 +172,7 @@ it("'pulumi up' refuses the findings that a restore has deployed, and 'pulumi de
   const resources = objectsAt(JSON.parse(restored.stdout) as Json, "steps")
     .map((step) => objectAt(step, "newState"))
     .filter((one) => !/:Stack$|^pulumi:providers/.test(textAt(one, "type")))
-    .map(({ urn, type, inputs }) => ({ urn, type, inputs }));
+    .map(({ urn, type, inputs, retainOnDelete }) => ({ urn, type, inputs, retainOnDelete }));
   const manifest = { time: "2026-01-03T00:00:00Z" };
   project.writeState(stack, { manifest, resources });
   const options = ["--stack", stack, "--yes", "--skip-preview"];

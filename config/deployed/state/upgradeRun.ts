@@ -2,8 +2,6 @@ import { z } from "zod";
 import { releaseVersion } from "../../sections/values/formats";
 import { tryParseJson } from "../../base/json";
 
-export { upgradeVariable } from "../../base/pulumi/repairRun";
-
 /** The parts of Kubernetes in the order of an upgrade. None may be newer than an API server. */
 export const kubernetesParts = ["apiServer", "controllers", "kubelet"] as const;
 export type KubernetesPart = (typeof kubernetesParts)[number];
