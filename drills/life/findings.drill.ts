@@ -1,10 +1,10 @@
 import { globSync, readFileSync } from "node:fs";
 import type { ChildProcess } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { parse, type YAMLSeq } from "yaml";
+import { parseDocument, type YAMLSeq } from "yaml";
 import { defaultVersions } from "../../catalog/images";
 import { parseSheet } from "../../cli/backups/sheet/sheet";
-import { type Json, textAt, valueAt } from "../../config/base/json";
+import { textAt } from "../../config/base/json";
 import { enginesOf } from "../../lab/supervisor/labProcesses";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { disableProtections } from "../../simulation/hetzner/protection";
@@ -99,11 +99,11 @@ function setKubernetes(owner: Owner, version: string): void {
   });
 }
 
-function expireExemptions(owner: Owner): void {
+/** The exemption of the check expires, and the owner removes the setting that the rule has printed. */
+function endAllowances(owner: Owner): void {
   owner.edit((file) => {
-    const at = ["config", "hybrid:policy", "exemptions"];
-    for (const index of (file.getIn(at) as YAMLSeq).items.keys())
-      file.setIn([...at, index, "expires"], "2020-01-31");
+    file.deleteIn(["config", "hybrid:policy", "rules", ruleName]);
+    file.setIn(["config", "hybrid:policy", "exemptions", 0, "expires"], "2020-01-31");
   });
 }
 
@@ -155,11 +155,12 @@ async function newFindings(bench: Bench): Promise<void> {
   checkEnd(context, await owner.hybrid(["preview"]), fails, checkName);
   const [entry = ""] = /- \{ rule: .*\}/.exec(await checkRefused(bench, checkName)) ?? [];
   owner.edit((file) => {
-    file.setIn(["config", "hybrid:policy", "exemptions"], parse(entry));
+    file.setIn(["config", "hybrid:policy", "exemptions"], parseDocument(entry).contents);
   });
-  const [section = ""] = /^( *)hybrid:policy:\n(\1 .*\n)+/m.exec(await checkRefused(bench, ruleName)) ?? [];
+  const [section = ""] =
+    /^( *)hybrid:policy:\n(\1 .*\n)+/m.exec(await checkRefused(bench, ruleName)) ?? [];
   owner.edit((file) => {
-    file.setIn(["config", "hybrid:policy"], valueAt(parse(section) as Json, "hybrid:policy"));
+    file.setIn(["config", "hybrid:policy"], parseDocument(section).get("hybrid:policy"));
   });
   requireEnd(context, await owner.hybrid(up(true)), 0, `${stack}: deployed`);
   await checkPods(bench);
@@ -172,7 +173,11 @@ async function deployedFindings(bench: Bench): Promise<void> {
   const undo = owner.edit((file) => file.deleteIn(["config", "hybrid:sharedStorage"]));
   await checkRefused(bench, ruleName);
   undo();
-  context.check("the other edit is deployed", (await configMapsOf(owner)).includes("pending"), false);
+  context.check(
+    "the other edit is deployed",
+    (await configMapsOf(owner)).includes("pending"),
+    false,
+  );
 }
 
 /** These run no pack. */
@@ -220,7 +225,11 @@ async function upgrade(bench: Bench): Promise<void> {
   checkEnd(context, await owner.hybrid(["upgrade", "--yes"]), 1, refusal);
   undo();
   await checkCommand(bench, ["upgrade"], "the upgrade deploys no other edit");
-  context.check("the other edit is deployed", (await configMapsOf(owner)).includes("pending"), false);
+  context.check(
+    "the other edit is deployed",
+    (await configMapsOf(owner)).includes("pending"),
+    false,
+  );
   checkEnd(context, await owner.hybrid(["upgrade"]), 0, "Nothing to upgrade");
   const nodes = await liveObjects(owner, "Node");
   const versions = new Set(
@@ -263,11 +272,11 @@ async function run(estate: Estate): Promise<void> {
   await context.step("a cluster of two nodes", () => deployTwoNodes(estate, owner));
   await withChartServer(owner, async (charts) => {
     const bench = { context, owner, charts, sheet };
-    await context.step("new findings are refused until their printed exemptions are pasted", () =>
+    await context.step("new findings are refused until their printed settings are pasted", () =>
       newFindings(bench),
     );
     await context.step("an update is killed", () => killUpdate(bench));
-    expireExemptions(owner);
+    endAllowances(owner);
     await context.step("hybrid recover", async () => {
       requireEnd(context, await owner.hybrid(["recover"]), 0, "removed the lock", checkName);
     });
@@ -292,7 +301,7 @@ async function run(estate: Estate): Promise<void> {
 export const findingsDrill: Declaration = {
   name: "findings",
   description:
-    "a finding of a check or of the pack stops each deployment until its exemption is pasted, and no repair",
+    "a finding of a check or of the pack stops each deployment until its printed setting is pasted, and no repair",
   tools: [...backupTools, "etcdctl"],
   run: (context) => withEstate(context, run),
 };
