@@ -283,7 +283,10 @@ async function run(estate: Estate): Promise<void> {
     writeCode(bench, harmless("pending"));
     await context.step("deployed findings are refused", () => deployedFindings(bench));
     await context.step("status, doctor, backup and purge", () => withoutEngine(bench));
-    // A failed download is one more reason for the pack to stop a preview.
+    // A rule that the owner has made mandatory now refuses the failed download too.
+    owner.edit((file) => {
+      file.setIn(["config", "hybrid:policy", "rules", "charts-are-known"], "mandatory");
+    });
     charts.isDown = true;
     emptyChartCache(owner);
     await context.step("hybrid upgrade", () => upgrade(bench));
