@@ -178,7 +178,7 @@ function readConfig(
       ofState.push(...problems);
     }
   }
-  const validated = validate(sections, features, undefined, judgingOfRun());
+  const validated = validate(sections, features, judgingOfRun());
   const { settings, problems: settingProblems, warnings } = validated;
   const valid = validParts(stackSchemaOf(features).core, coreSections(sections));
   const enabled = enabledFeatures(sections, features);

@@ -118,7 +118,7 @@ export function validatedSettings(given: ClusterSettings | Settings): Settings {
       (resource) => valueAt(resource, "inputs", "cluster", "name") === name,
     );
   sections["cluster"] = withDeployedVersions(sections["cluster"], stack, resourcesOfCluster, warn);
-  const { settings, problems, warnings } = validate(sections, undefined, undefined, judgingOfRun());
+  const { settings, problems, warnings } = validate(sections, undefined, judgingOfRun());
   const found = locate([...warnings, ...problems, ...placeholdersOfRun(settings ?? {})]);
   const errors = joinProblems(found, { stack, file: undefined }, (text) => void warn(text));
   if (settings === undefined || errors.length > 0) throw new ConfigError(errors, stack);

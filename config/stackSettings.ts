@@ -1,5 +1,4 @@
 import { z } from "zod";
-import type { Check } from "./checks/common/check";
 import type { Judging } from "./checks/common/judgeFindings";
 import { ConfigError } from "./problems/configError";
 import { joinProblems } from "./joinProblems";
@@ -30,7 +29,6 @@ const notDecrypted = (path: string): Problem => ({
  * @param directory of the stack file, for the files beside it
  * @param features default: only the sections of the core are valid
  * @param readState default: the stack is new
- * @param checks default: all
  * @param judging default: a deployment
  * @throws ConfigError with all problems of the file
  */
@@ -41,14 +39,13 @@ export function parseSettings(
   directory: string = projectDirectory(),
   features?: Features,
   readState: ReadState = () => [],
-  checks?: readonly Check[],
   judging: Judging = {},
 ): Settings {
   const file = parseStackFile(text, features);
   const { sections, locate } = withFilesBeside(directory, file.sections);
   const deployed =
     features === undefined ? sections : withDeployedDatabases(sections, readState).sections;
-  const { settings, problems, warnings } = validate(deployed, features, checks, {
+  const { settings, problems, warnings } = validate(deployed, features, {
     readState,
     ...judging,
   });
@@ -85,6 +82,5 @@ export const loadSettings = (root: string, stack: string, features?: Features): 
     root,
     features,
     stateReader(stack, root),
-    undefined,
     { goesOn: true },
   );

@@ -1,5 +1,4 @@
-import { checks as allChecks } from "./checks";
-import type { Check, PartialSettings } from "./checks/common/check";
+import type { PartialSettings } from "./checks/common/check";
 import type { Judging } from "./checks/common/judgeFindings";
 import { withMarkedValues } from "./checks/input/markedValues";
 import { vendorKeys } from "./checks/nodes/machines";
@@ -74,11 +73,10 @@ function evaluate(
 export function validate(
   input: Sections,
   features?: Features,
-  checks: readonly Check[] = allChecks,
   judging: Judging = {},
 ): ValidationResult {
   const exemptions = exemptionsIn(input["policy"]);
-  const rules = { features, checks, judging: { exemptions, ...judging } };
+  const rules = { features, judging: { exemptions, ...judging } };
   const { found: evaluated, settings } = evaluate(input, rules);
   const found = withMarkedValues(input["apps"], evaluated);
   const problems = found.filter(isError);

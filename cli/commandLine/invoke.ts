@@ -74,7 +74,6 @@ function invocationOf(
     interruption,
     atEnd,
     rewritesStackFile: definition.rewritesStackFile,
-    ignoresCapacity: definition.ignoresCapacity,
     isVerbose: options["verbose"] === true,
     printsJson: definition.printsReport ?? options["json"] === true,
   };

@@ -30,7 +30,6 @@ export interface ContextRequest extends Pick<
   "directory" | "stack" | "interruption" | "atEnd"
 > {
   readonly rewritesStackFile?: boolean | undefined;
-  readonly ignoresCapacity?: boolean | undefined;
   readonly isVerbose?: boolean;
   readonly printsJson?: boolean;
 }

@@ -1,5 +1,4 @@
 import path from "node:path";
-import { checks, checksWithoutCapacity } from "../../config/checks";
 import { type ReadState, stateReader } from "../../config/base/pulumi/cli";
 import { decryptSettings } from "../../config/file/encryptedSettings";
 import { refuseMisreadValues } from "../../config/file/rewriteGuard";
@@ -15,7 +14,6 @@ const ignore = (): void => undefined;
 export interface SettingsOptions {
   /** The engine runs next, which reports the warnings itself, and can rewrite the file. */
   readonly rewritesStackFile?: boolean | undefined;
-  readonly ignoresCapacity?: boolean | undefined;
   readonly warn?: (message: string) => void;
   readonly onFinding?: (finding: StandingFinding) => void;
   readonly readState?: ReadState;
@@ -27,13 +25,7 @@ export function readSettings(
   stack: string,
   options: SettingsOptions = {},
 ): Settings {
-  const {
-    rewritesStackFile,
-    ignoresCapacity,
-    warn,
-    onFinding,
-    readState = stateReader(stack, directory),
-  } = options;
+  const { rewritesStackFile, warn, onFinding, readState = stateReader(stack, directory) } = options;
   const written = readStackFile(directory, stack);
   if (rewritesStackFile) {
     refuseMisreadValues(path.join(directory, `Pulumi.${stack}.yaml`), stack, ignore, features);
@@ -48,7 +40,6 @@ export function readSettings(
     directory,
     features,
     readState,
-    ignoresCapacity ? checksWithoutCapacity : checks,
     { goesOn: true },
   );
 }

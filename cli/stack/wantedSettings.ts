@@ -1,4 +1,3 @@
-import { checksWithoutCapacity } from "../../config/checks";
 import { isPassedFinding, withoutDeployment } from "../../config/checks/common/judgeFindings";
 import { notesWithoutState } from "../../migrations/state/databases";
 import type { ReadState } from "../../config/base/pulumi/cli";
@@ -24,35 +23,38 @@ export interface Wanted {
 }
 
 /**
- * Reads a stack file without its other warnings, and without the state, whose backend can be at home. Only the state knows
- * whether an old Gitea has kept its SQLite, so such a file has two readings.
+ * Reads a stack file without its other warnings, and without the state, whose backend can be at home. A file with an
+ * entry of `notesWithoutState` has two readings.
  *
  * @throws ConfigError if neither is valid
  */
 export function wantedOf(directory: string, stack: string): Wanted {
   const text = decryptSettings(directory, stack, readStackFile(directory, stack), features);
-  const findings = new Set<string>();
-  const parse = (readState: ReadState): Settings =>
-    parseSettings(
+  const read = (readState: ReadState) => {
+    const findings: string[] = [];
+    const settings = parseSettings(
       text,
       stack,
-      (message, problem) => isPassedFinding(problem) && findings.add(message),
+      (message, problem) => isPassedFinding(problem) && findings.push(message),
       directory,
       features,
       readState,
-      checksWithoutCapacity,
       withoutDeployment,
     );
+    return { settings, findings };
+  };
   const dependsOnState = notesWithoutState(parseStackFile(text, features).sections).length > 0;
-  if (!dependsOnState) return { stack, settings: parse(() => []), findings: [...findings] };
-  const valid = (readState: ReadState): Settings | undefined => {
+  if (!dependsOnState) return { stack, ...read(() => []) };
+  const valid = (readState: ReadState): ReturnType<typeof read> | undefined => {
     try {
-      return parse(readState);
+      return read(readState);
     } catch {
       return undefined;
     }
   };
   const withoutPostgres = valid(() => undefined);
-  const settings = valid(() => []) ?? withoutPostgres ?? parse(() => []);
-  return { stack, settings, withoutPostgres, findings: [...findings] };
+  const wanted = valid(() => []) ?? withoutPostgres ?? read(() => []);
+  // The other reading can lack the memory for a PostgreSQL that the cluster does not have.
+  const { findings } = withoutPostgres ?? wanted;
+  return { stack, settings: wanted.settings, withoutPostgres: withoutPostgres?.settings, findings };
 }

@@ -170,8 +170,3 @@ const onCopy =
 
 /** All checks of the stack file, in the order of their problems in the error message. */
 export const checks: readonly Check[] = inOrder.map(onCopy);
-
-/** For a command that deploys nothing, so that a full cluster does not stop it. */
-export const checksWithoutCapacity: readonly Check[] = inOrder
-  .filter((check) => check !== memoryCapacity)
-  .map(onCopy);

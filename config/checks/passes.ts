@@ -6,7 +6,8 @@ import {
 } from "../model/features/enabled";
 import type { Features } from "../model/features/feature";
 import { isError, type Problem } from "../problems/problem";
-import type { Check, PartialSettings } from "./common/check";
+import { checks } from ".";
+import type { PartialSettings } from "./common/check";
 import { type Judging, judgeFindings } from "./common/judgeFindings";
 import { schemaProblems } from "./input/schemaProblems";
 import { unreadMetrics } from "./input/unreadKeys";
@@ -18,7 +19,6 @@ import { unknownServerTypes } from "./sizing/serverLocations";
 
 export interface Rules {
   readonly features: Features | undefined;
-  readonly checks: readonly Check[];
   readonly judging: Judging;
 }
 
@@ -57,7 +57,7 @@ export function checkSettings(
   settings: PartialSettings,
   { ofSchema, ofFeatures }: CheckedSections,
   enabled: readonly EnabledFeature[],
-  { features, checks, judging }: Rules,
+  { features, judging }: Rules,
 ): readonly Problem[] {
   // The checks see an invalid GPU as missing.
   const isOfInvalidGpu = ({ path }: Problem): boolean =>

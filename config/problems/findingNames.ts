@@ -19,6 +19,7 @@ export const findingNames = [
   "login-names-are-unique",
   "oidc-clients-are-used",
   "overrides-fit-a-new-cluster",
+  "pods-fit-into-memory",
   "postgres-images-fit-the-operator",
   "postgres-images-have-the-extensions",
   "shares-are-nfs-exports",

@@ -89,7 +89,6 @@ export const operator = (site: Site): Workload => ({
       name: operatorName,
       image: images.operator,
       size: size(10, 48, 192),
-      isAddedLater: true,
       args: [
         `--prometheus-config-reloader=${images.reloader}`,
         // The default of 10m would stay beside the resources in the spec.
@@ -122,7 +121,6 @@ export const reloader: Container = {
   name: "config-reloader",
   image: images.reloader,
   size: size(5, 16, 64),
-  isAddedLater: true,
 };
 
 /** What Prometheus reads to find the targets of a ServiceMonitor. */

@@ -83,9 +83,8 @@ export function dummyStackFile(text: string, encryptionSalt?: string, features?:
   const enabled = enabledFeatures(sections, features);
   // A plan can name a bucket, whose keys are secrets of the core.
   const planned =
-    (enabled.length === 0
-      ? undefined
-      : validate(sections, features, undefined, withoutDeployment).settings) ?? valid;
+    (enabled.length === 0 ? undefined : validate(sections, features, withoutDeployment).settings) ??
+    valid;
   const ofApps = storedSecretKeys(planned).map((key) => `apps:${key}`);
   const settings = Object.entries(config as YamlMap);
   return stackFileYaml({

@@ -5,6 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { ConfigError } from "../../config/problems/configError";
 import { newestTalos } from "../../config/base/versions";
 import { loadConfig } from "../../config/load";
+import { findingLines, pathFinding } from "../../config/problems/finding";
 import { prodNodes, settings, settingsInput } from "../support/settings";
 
 const secrets = {
@@ -238,6 +239,9 @@ test("the error lists all problems with path, value and fix", () => {
       "    fix: pulumi config set --stack stack --path 'hybrid:nodes[3].name' '<unused name>'",
       "  hybrid:nodes[4].memoryMiB: expected at least 18432 (model server 16384, system 2048), got 16384",
       "    fix: pulumi config set --stack stack --path 'hybrid:nodes[4].memoryMiB' 18432",
+      ...findingLines(pathFinding("pods-fit-into-memory", "nodes[4].memoryMiB")).map(
+        (line) => `    ${line}`,
+      ),
       "  hybrid:hcloudToken: is missing, expected a secret",
       "    fix: hybrid secret set hcloudToken --stack stack",
     ].join("\n"),

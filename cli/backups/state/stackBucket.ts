@@ -51,7 +51,6 @@ async function folderOf(directory: string, stack: string): Promise<BucketSetting
     plain ??
       (await import("../../stack/settings")).readSettings(directory, stack, {
         rewritesStackFile: true,
-        ignoresCapacity: true,
       }),
     "state",
   );

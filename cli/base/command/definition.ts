@@ -76,8 +76,6 @@ export interface CommandDefinition<
   ) => readonly [string, ...string[]] | undefined;
   /** It runs the engine, which reports the warnings of the stack file, and can rewrite that file. */
   readonly rewritesStackFile?: true;
-  /** It deploys nothing, and also works if the stack file asks for more memory than the nodes have. */
-  readonly ignoresCapacity?: true;
   /** It changes the cluster by what the state says, so it stops if a backup of the state is newer. */
   readonly needsNewestState?: true;
   /** Its standard output is only a report, so its progress goes to standard error, as with `--json`. */

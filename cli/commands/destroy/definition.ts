@@ -27,7 +27,6 @@ export const destroyCommand = defineCommand({
   needs: () => ({ tools: ["pulumi", "rclone"], plugins: true, passphrase: "required" }),
   onLab: () => ["lab/makeLabDown.ts"],
   rewritesStackFile: true,
-  ignoresCapacity: true,
   needsNewestState: true,
   examples: ["hybrid destroy", "hybrid destroy --stack test --confirm test"],
   load: () => import("./run"),

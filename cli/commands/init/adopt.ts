@@ -43,7 +43,6 @@ export function secretQuestions(
     directory,
     features,
     undefined,
-    undefined,
     withoutDeployment,
   );
   const monitoring = settings.features?.find(({ key }) => key === "monitoring")?.own;

@@ -259,7 +259,7 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
   requireUnchanged(", and take the disk from the list");
   rewriteFile(path.join(directory, file), edited);
 
-  const { problems } = validate(parseStackFile(edited, features).sections, features, undefined, {
+  const { problems } = validate(parseStackFile(edited, features).sections, features, {
     readState: () => undefined,
   });
   const open = problems.map(({ path: key, message, fix }) =>

@@ -16,7 +16,7 @@ interface PreviewKind {
 /** The settings of a stack file; undefined if it has problems, which the program reports. */
 function validSettings(text: string, readState?: ReadState): Settings | undefined {
   try {
-    return parseSettings(text, undefined, undefined, undefined, features, readState, undefined, {
+    return parseSettings(text, undefined, undefined, undefined, features, readState, {
       readState: readState ?? (() => undefined),
     });
   } catch (error) {

@@ -26,7 +26,7 @@ interface Entry {
 function neededKeys(directory: string, { file }: StackSecrets): ReadonlyMap<string, Fix> {
   const { sections } = withFilesBeside(directory, file.sections);
   const valid = validParts(stackSchemaOf(features).core, coreSections(sections));
-  const { settings } = validate(sections, features, undefined, withoutDeployment);
+  const { settings } = validate(sections, features, withoutDeployment);
   const specs = [
     ...neededCoreSecrets(settings ?? valid),
     ...neededSecrets(enabledFeatures(sections, features)),

@@ -47,8 +47,6 @@ export interface PlannedPods {
   readonly site?: "vps" | "home" | undefined;
   /** Of one pod, with all of its containers. */
   readonly size: Pick<ContainerSize, "requestMiB" | "limitMiB">;
-  /** `size` in the first release of its feature, if that was smaller. The difference refuses no stack file. */
-  readonly firstSize?: PlannedPods["size"];
   /** Default: 1. */
   readonly replicas?: number;
   /** Whether no two pods run on the same VPS. */

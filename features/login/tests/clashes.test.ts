@@ -24,7 +24,7 @@ const models = {
 };
 
 const validated = (more: Sections, goesOn = false) =>
-  validate(sectionsWith({ ...login(), ...more }), features, undefined, { goesOn });
+  validate(sectionsWith({ ...login(), ...more }), features, { goesOn });
 
 const refusedPaths = (more: Sections): readonly string[] =>
   validated(more).problems.map(({ path }) => path);

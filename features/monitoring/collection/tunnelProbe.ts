@@ -43,7 +43,6 @@ export const tunnelProbe = (peers: readonly string[], nodePort: number): Contain
   name: "tunnels",
   image: images.busybox,
   size: size(1, 4, 32),
-  isAddedLater: true,
   args: ["sh", "-c", script, "sh", String(nodePort), ...peers],
   env: [fieldVariable("NODE", "spec.nodeName")],
 });

@@ -23,8 +23,6 @@ export interface Container {
   readonly name: string;
   readonly image: string;
   readonly size: ContainerSize;
-  /** The first release of the feature lacks it, so a cluster without room for it gets only a warning. */
-  readonly isAddedLater?: true;
   readonly args?: readonly string[];
   readonly env?: ContainerSpec["env"];
   /** The port on which other pods reach it. */
@@ -80,10 +78,7 @@ export const fieldVariable = (name: string, fieldPath: string) => ({
 const siteOf = ({ runsOn }: Workload): Site | undefined =>
   runsOn === "vps" || runsOn === "home" ? runsOn : undefined;
 
-function containerOf(
-  { size, isAddedLater: _isAddedLater, port, ready, mounts = [], ...container }: Container,
-  owner: Workload,
-) {
+function containerOf({ size, port, ready, mounts = [], ...container }: Container, owner: Workload) {
   return {
     ...container,
     ...(port !== undefined && { ports: [{ containerPort: port }] }),
@@ -230,12 +225,11 @@ export function objectsOf(
 /** Its pods in the memory checks. */
 export function plannedPodsOf(workload: Workload, core: CoreSettings): PlannedPods {
   const { name, runsOn, containers } = workload;
-  const sizeOf = (some: readonly Container[]): PlannedPods["size"] => ({
-    requestMiB: sum(some.map(({ size }) => size.requestMiB)),
-    limitMiB: sum(some.map(({ size }) => steadyLimitMiB(size))),
-  });
-  const firstSize = sizeOf(containers.filter(({ isAddedLater }) => !isAddedLater));
-  const pods = { name, size: sizeOf(containers), firstSize };
+  const size = {
+    requestMiB: sum(containers.map((container) => container.size.requestMiB)),
+    limitMiB: sum(containers.map((container) => steadyLimitMiB(container.size))),
+  };
+  const pods = { name, size };
   const site = siteOf(workload);
   if (site === undefined) return { ...pods, placement: runsOn };
   return { ...pods, placement: site === placementOf(core).bulkSite ? "home" : "vps", site };

@@ -1,4 +1,5 @@
-import { checksWithoutCapacity } from "../../../config/checks";
+import { parse } from "yaml";
+import { ConfigError } from "../../../config/problems/configError";
 import { validate } from "../../../config/validate";
 import { features } from "../../../features";
 import { exampleInput } from "../../support/examples";
@@ -21,17 +22,25 @@ function fullVm(memoryMiB: number) {
 const aboutMemory = (found: readonly { readonly message: string }[]): number =>
   found.filter(({ message }) => message.includes("memory requests")).length;
 
-// Release 0.3.0 accepts this stack from 7,372 MiB.
 it.each([
-  [7_371, 1, 0],
-  [7_372, 0, 1],
-  [7_435, 0, 1],
-  [7_436, 0, 0],
-])("a full VM of %i MiB has %i errors and %i warnings", (memoryMiB, errors, warned) => {
+  [7_435, 1],
+  [7_436, 0],
+])("a deployment to a full VM of %i MiB has %i errors", (memoryMiB, errors) => {
   const { problems, warnings } = validate(fullVm(memoryMiB), features);
-  expect([problems.length, aboutMemory(warnings)]).toEqual([errors, warned]);
+  expect([problems.length, aboutMemory(problems), aboutMemory(warnings)]).toEqual([
+    errors,
+    errors,
+    0,
+  ]);
 });
 
-it("a command that deploys nothing reads a stack file that fits no node", () => {
-  expect(validate(fullVm(4_096), features, checksWithoutCapacity).problems).toEqual([]);
+it("a shortage stops no repair", () => {
+  const { problems, warnings } = validate(fullVm(4_096), features, { goesOn: true });
+  expect([problems, aboutMemory(warnings)]).toEqual([[], 1]);
+});
+
+it("the printed exemption allows a shortage", () => {
+  const { message } = new ConfigError(validate(fullVm(7_435), features).problems);
+  const exemptions: unknown = parse(/- \{ rule: .*\}/.exec(message)?.[0] ?? "");
+  expect(validate({ ...fullVm(7_435), policy: { exemptions } }, features).problems).toEqual([]);
 });

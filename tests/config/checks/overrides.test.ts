@@ -12,7 +12,7 @@ import { exampleInput } from "../../support/examples";
 import { settings, settingsInput } from "../../support/settings";
 
 function problemsOf(input: Readonly<Record<string, unknown>>, goesOn = false) {
-  const { problems } = validate(input, features, undefined, { goesOn });
+  const { problems } = validate(input, features, { goesOn });
   return problems.filter(({ isWarning }) => !isWarning);
 }
 

@@ -10,7 +10,6 @@ export const appPurgeCommand = defineCommand({
   stack: true,
   needs: () => ({ tools: ["pulumi", "kubectl", "rclone"], passphrase: "required" }),
   rewritesStackFile: true,
-  ignoresCapacity: true,
   needsNewestState: true,
   examples: ["hybrid app purge wiki", "hybrid app purge wiki --keep-backups"],
   load: () => import("./run"),
