@@ -178,7 +178,8 @@ function readConfig(
       ofState.push(...problems);
     }
   }
-  const validated = validate(sections, features, judgingOfRun());
+  const judging = judgingOfRun();
+  const validated = validate(sections, features, judging);
   const { settings, problems: settingProblems, warnings } = validated;
   const valid = validParts(stackSchemaOf(features).core, coreSections(sections));
   const enabled = enabledFeatures(sections, features);
@@ -196,7 +197,7 @@ function readConfig(
     ...(file === undefined ? [] : encryptionWarnings(file)),
     ...unknownKeys(features),
     ...settingProblems,
-    ...placeholdersOfRun(valid),
+    ...placeholdersOfRun(valid, judging),
     ...[...neededCoreSecrets(settings ?? valid), ...ofFeatures]
       .filter(({ key }) => !isSet(key))
       .map(missingSecret),

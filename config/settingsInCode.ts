@@ -118,8 +118,9 @@ export function validatedSettings(given: ClusterSettings | Settings): Settings {
       (resource) => valueAt(resource, "inputs", "cluster", "name") === name,
     );
   sections["cluster"] = withDeployedVersions(sections["cluster"], stack, resourcesOfCluster, warn);
-  const { settings, problems, warnings } = validate(sections, undefined, judgingOfRun());
-  const found = locate([...warnings, ...problems, ...placeholdersOfRun(settings ?? {})]);
+  const judging = judgingOfRun();
+  const { settings, problems, warnings } = validate(sections, undefined, judging);
+  const found = locate([...warnings, ...problems, ...placeholdersOfRun(settings ?? {}, judging)]);
   const errors = joinProblems(found, { stack, file: undefined }, (text) => void warn(text));
   if (settings === undefined || errors.length > 0) throw new ConfigError(errors, stack);
   return rememberValid(settings);

@@ -6,6 +6,8 @@ import { deployedResources } from "../../config/base/pulumi/stackState";
 import { sealingCertificateOf } from "../../config/base/secrets/sealingCertificate";
 import { keyringOf, sealingSecretName } from "../../config/base/secrets/sealingKeys";
 import { isRepair } from "../../config/base/pulumi/repairRun";
+import { judgeFindings } from "../../config/checks/common/judgeFindings";
+import { judgingOfRun } from "../../config/judgingOfRun";
 import type { ClusterPlacement } from "../../config/model/nodes/placement";
 import { ConfigError, formatProblem } from "../../config/problems/configError";
 import { isError } from "../../config/problems/problem";
@@ -45,7 +47,7 @@ const keySecret = (
 async function checkKeys(wanted: SealingTexts, resourceName: string): Promise<void> {
   const stack = pulumi.getStack();
   const deployed = deployedSealing(await deployedResources(), resourceName);
-  const problems = sealingKeyProblems(wanted, deployed, stack);
+  const problems = judgeFindings(sealingKeyProblems(wanted, deployed, stack), judgingOfRun());
   if (problems.some(isError) && !isRepair()) throw new ConfigError(problems.filter(isError), stack);
   for (const problem of problems) await warn(formatProblem(problem, stack));
 }

@@ -6,6 +6,7 @@ import {
   sealingSecretName,
 } from "../../config/base/secrets/sealingKeys";
 import { charts } from "../../catalog";
+import { pathFinding } from "../../config/problems/finding";
 import { textFix } from "../../config/problems/fix";
 import type { Problem } from "../../config/problems/problem";
 import { statedValues } from "../keys/storedValues";
@@ -16,7 +17,8 @@ export interface SealingTexts {
   readonly privateKeys: string;
 }
 
-export interface DeployedSealing extends SealingTexts {
+export interface DeployedSealing {
+  readonly privateKeys: string;
   /** The fingerprints of the former keys. `privateKeys` has only the current one. */
   readonly former: readonly string[];
 }
@@ -29,25 +31,17 @@ export function deployedSealing(resources: JsonObject, resourceName: string): De
   const stated = statedValues(Object.fromEntries(ofCurrent));
   const secret = { namespace: charts.sealedSecrets.namespace, name: sealingSecretName() };
   return {
-    certificate: stated({ ...secret, key: "tls.crt" }) ?? "",
     privateKeys: stated({ ...secret, key: "tls.key" }) ?? "",
     former: Object.keys(resources).flatMap((urn) => urn.split(`::${resourceName}-`)[1] ?? []),
   };
 }
 
 /** The controller does not compare them: it would be ready, and open nothing that is sealed with the certificate. */
-function pairProblems(
-  wanted: SealingTexts,
-  deployed: SealingTexts,
-  stack: string,
-): readonly Problem[] {
+function pairProblems(wanted: SealingTexts, stack: string): readonly Problem[] {
   const { current, former } = keyringOf(wanted.certificate, wanted.privateKeys);
   const certified = certifiedFingerprint(wanted.certificate);
   const areDummies = certified === undefined && former.length === 0;
   if (current !== undefined || areDummies) return [];
-  const isDeployed =
-    deployed.certificate === wanted.certificate &&
-    keyringOf(deployed.certificate, deployed.privateKeys).current === undefined;
   const got = certified === undefined ? "no RSA certificate" : `that of the key ${certified}`;
   const setKey = `hybrid secret set sealingPrivateKey --from-file tls.key --stack ${stack}`;
   const rotate = `hybrid secret generate --rotate --stack ${stack}`;
@@ -56,7 +50,7 @@ function pairProblems(
       path: "sealingCertificate",
       message: `expected the certificate of a key in sealingPrivateKey, got ${got}. Nothing that is sealed with it opens`,
       ...textFix(certified === undefined ? rotate : `${setKey}. Without that key: ${rotate}`),
-      ...(isDeployed && { isWarning: true }),
+      finding: pathFinding("sealing-certificate-has-its-key", "sealingCertificate"),
     },
   ];
 }
@@ -89,7 +83,4 @@ export const sealingKeyProblems = (
   wanted: SealingTexts,
   deployed: DeployedSealing,
   stack: string,
-): readonly Problem[] => [
-  ...pairProblems(wanted, deployed, stack),
-  ...removalProblems(wanted, deployed),
-];
+): readonly Problem[] => [...pairProblems(wanted, stack), ...removalProblems(wanted, deployed)];

@@ -12,6 +12,7 @@ export const findingNames = [
   "devices-are-not-directories",
   "discovery-is-outside-the-cluster",
   "dns-target-is-not-a-tunnel",
+  "example-values-are-replaced",
   "extension-services-are-configured",
   "gateway-address-is-announced",
   "gpus-are-supported",
@@ -22,6 +23,7 @@ export const findingNames = [
   "pods-fit-into-memory",
   "postgres-images-fit-the-operator",
   "postgres-images-have-the-extensions",
+  "sealing-certificate-has-its-key",
   "shares-are-nfs-exports",
 ] as const;
 

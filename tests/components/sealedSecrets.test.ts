@@ -132,13 +132,13 @@ describe("the check of a deployment", () => {
     );
   });
 
-  it("refuses a certificate without its key, unless that is deployed already", () => {
+  it("refuses a certificate without its key, also if that is deployed", () => {
     expect(judged(second.certificate, first.key, first, first)).toEqual(
       only(`^error: .* ${second.fingerprint}`),
     );
     expect(judged("text", first.key)).toEqual(only("^error: .* no RSA certificate"));
     expect(judged(second.certificate, first.key, second, first)).toEqual(
-      only("^warning: expected the certificate"),
+      only("^error: expected the certificate"),
     );
   });
 });

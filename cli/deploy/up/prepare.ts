@@ -2,8 +2,10 @@
 import { mkdirSync } from "node:fs";
 import path from "node:path";
 import { FixableError } from "../../../config/base/fixableError";
+import { judgeFindings } from "../../../config/checks/common/judgeFindings";
 import { placeholderProblems } from "../../../config/checks/input/placeholders";
 import { ConfigError } from "../../../config/problems/configError";
+import { isError } from "../../../config/problems/problem";
 import { readParsedStack } from "../../../config/file/stackFile";
 import { features } from "../../../features";
 import { messageOf } from "../../../config/base/messageOf";
@@ -56,8 +58,9 @@ function firstOverview({ state, stack }: UpContext): Promise<ExportedState> {
 
 /** The program refuses them too, but only after the snapshot was created. */
 function refusePlaceholders({ settings, stack }: UpContext, state: ExportedState): void {
-  const isDeployed = (): boolean => hasMachineSecrets(state);
-  const problems = placeholderProblems(settings, isDeployed).filter(({ isWarning }) => !isWarning);
+  // A running cluster has its snapshot, and first admits a changed admin address. The program then refuses.
+  const judging = { goesOn: hasMachineSecrets(state), exemptions: settings.policy?.exemptions };
+  const problems = judgeFindings(placeholderProblems(settings), judging).filter(isError);
   if (problems.length > 0) throw new ConfigError(problems, stack);
 }
 

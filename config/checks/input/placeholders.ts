@@ -1,11 +1,14 @@
 import { z } from "zod";
 import { contains } from "../../base/cidr";
+import { pathFinding } from "../../problems/finding";
 import { editFix, placeholder, removalFix, settingFix } from "../../problems/fix";
 import { formatValue, type Problem } from "../../problems/problem";
 import { documentationNetworks } from "../../base/specialNetworks";
 import type { PartialSettings } from "../common/check";
 
 /* Values from the examples. Only a real deployment checks them, so they are not among `checks`. */
+
+const name = "example-values-are-replaced";
 
 const exampleDomain = /(?<![\w-])example\.(?:com|net|org)(?![\w-]|\.\w)/i;
 
@@ -26,6 +29,8 @@ function adminPlaceholders(cidrs: readonly (string | undefined)[]): readonly Pro
       path,
       message: `expected the public address of your connection, got ${formatValue(cidr)}, which is in ${network} (documentation)`,
       ...(isNeeded ? settingFix(path, "<your public IPv4 address>/32") : removalFix(path)),
+      // Otherwise the run would close the firewall to every administrator, which no repair may do either.
+      ...(cidrs.some(givesAccess) && { finding: { name } }),
     };
   });
 }
@@ -50,11 +55,15 @@ function unusable({ keys, text }: Use): readonly Problem[] {
   const path = z.core.toDotPath(keys);
   if (path === "certificates.email") {
     const message = `expected an address of your own, got ${formatValue(text)}; Let's Encrypt rejects example domains`;
-    return [{ path, message, ...settingFix(path, placeholder("your e-mail address")) }];
+    return [
+      { path, message, ...settingFix(path, placeholder("your e-mail address")), finding: { name } },
+    ];
   }
   if (keys.at(-1) !== "endpoint") return [];
   const message = `expected the URL of a real server, got ${formatValue(text)}, which is in an example domain`;
-  return [{ path, message, ...settingFix(path, placeholder("its https:// URL")) }];
+  // Another endpoint restarts the pods that use it.
+  const finding = pathFinding(name, path);
+  return [{ path, message, ...settingFix(path, placeholder("its https:// URL")), finding }];
 }
 
 /** One warning for all names, because a cluster runs without their certificates and records. */
@@ -73,16 +82,8 @@ function namePlaceholders([first, ...others]: readonly Use[]): readonly Problem[
   ];
 }
 
-/**
- * Finds documentation addresses and example domains.
- *
- * @param isDeployed whether the cluster exists. It has worked with its placeholders, so they are warnings,
- * unless the run would close the firewall to every administrator.
- */
-export function placeholderProblems(
-  settings: PartialSettings,
-  isDeployed: () => boolean = () => false,
-): readonly Problem[] {
+/** Finds documentation addresses and example domains. */
+export function placeholderProblems(settings: PartialSettings): readonly Problem[] {
   // The free-form values can be passwords or the sample texts of a program.
   const {
     apps = [],
@@ -95,15 +96,9 @@ export function placeholderProblems(
   const sections = Object.fromEntries(features.map(({ key, own }) => [key, own]));
   const hostnames = apps.map((app) => ({ hostname: app?.hostname }));
   const uses = usesIn({ ...rest, ...sections, apps: hostnames }, []);
-  const cidrs = settings.network?.adminCidrs ?? [];
-  const admin = adminPlaceholders(cidrs);
-  const [lockouts, others] = cidrs.some(givesAccess)
-    ? [[], [...admin, ...uses.flatMap(unusable)]]
-    : [admin, uses.flatMap(unusable)];
-  const isTolerated = others.length > 0 && isDeployed();
   return [
-    ...lockouts,
-    ...others.map((problem): Problem => (isTolerated ? { ...problem, isWarning: true } : problem)),
+    ...adminPlaceholders(settings.network?.adminCidrs ?? []),
+    ...uses.flatMap(unusable),
     ...namePlaceholders(uses.filter((use) => unusable(use).length === 0)),
   ];
 }

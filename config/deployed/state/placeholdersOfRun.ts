@@ -1,15 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
-import { deployedVersions } from "./versions";
+import { judgeFindings, type Judging } from "../../checks/common/judgeFindings";
 import { placeholderProblems } from "../../checks/input/placeholders";
 import type { PartialSettings } from "../../checks/common/check";
 import type { Problem } from "../../problems/problem";
 import { isSimulated } from "../../base/pulumi/simulatedRun";
-import { exportedResources } from "../../base/pulumi/stackState";
-
-const isDeployed = (): boolean => deployedVersions(exportedResources()) !== undefined;
 
 /** The placeholders in the stack that the engine runs. None with simulated vendors or with Pulumi's mocks. */
-export const placeholdersOfRun = (settings: PartialSettings): readonly Problem[] =>
+export const placeholdersOfRun = (
+  settings: PartialSettings,
+  judging: Judging,
+): readonly Problem[] =>
   pulumi.runtime.getEngine() === undefined || isSimulated()
     ? []
-    : placeholderProblems(settings, isDeployed);
+    : judgeFindings(placeholderProblems(settings), judging);

@@ -1,3 +1,4 @@
+import { judgeFindings } from "../../../config/checks/common/judgeFindings";
 import { placeholderProblems } from "../../../config/checks/input/placeholders";
 import { settingsSchema } from "../../../config/sections/settings";
 import { validate } from "../../../config/validate";
@@ -11,9 +12,9 @@ const own: unknown = JSON.parse(
   ),
 );
 
-function found(overrides: object, isDeployed = false): readonly string[] {
+function found(overrides: object, goesOn = false): readonly string[] {
   const settings = settingsSchema.parse(merged(own, overrides));
-  return placeholderProblems(settings, () => isDeployed).map(
+  return judgeFindings(placeholderProblems(settings), { goesOn }).map(
     ({ path, isWarning }) => `${isWarning ? "warning" : "error"} ${path}`,
   );
 }
@@ -27,13 +28,13 @@ it("a stack with addresses and domains of its own has no placeholders", () => {
 });
 
 it.each(["192.0.2.0/24", "198.51.100.7/32", "203.0.113.7/32", "2001:db8:7::/64"])(
-  "a new cluster refuses the admin network %s",
+  "a deployment refuses the admin network %s",
   (cidr) => {
     expect(found(admins("5.78.0.1/32", cidr))).toEqual(["error network.adminCidrs[1]"]);
   },
 );
 
-it("a new cluster refuses an example domain where it cannot work, and warns once of the others", () => {
+it("a deployment refuses an example domain where it cannot work, and warns once of the others", () => {
   const appBackups = { bucket: "backups", endpoint: "https://s3.example.net/" };
   const apps = [{ use: "website", hostname: ["a.example.org", "b.example.org"] }];
   expect(found({ ...email, appBackups, apps })).toEqual([
@@ -49,14 +50,14 @@ it("names the section of a feature as the stack file does", () => {
   expect(placeholderProblems(settings).map(({ path }) => path)).toEqual(["telemetry.endpoint"]);
 });
 
-it("a running cluster gets warnings for what it has run with", () => {
+it("a repair gets warnings", () => {
   expect(found({ ...email, ...admins("203.0.113.7/32", "5.78.0.1/32") }, true)).toEqual([
     "warning network.adminCidrs[0]",
     "warning certificates.email",
   ]);
 });
 
-it("a running cluster refuses to close the firewall to every administrator", () => {
+it("also a repair refuses to close the firewall to every administrator", () => {
   expect(found(admins("203.0.113.7/32", "2a01:4f8::/64"), true)).toEqual([
     "error network.adminCidrs[0]",
   ]);
