@@ -1,6 +1,6 @@
 import { besideHostname, type EntryFacts, type ReadyMade, untilStopped } from "./entry";
 
-/* Without a database and a login, these are the settings of the first releases: an existing Gitea depends on them. */
+/* The settings without a database and a login must not change: the files of a running Gitea with SQLite depend on them. */
 
 /** At each start, the image writes the variables `GITEA__…` to app.ini, and exits if it cannot. */
 const hasOwnIni = ({ files }: EntryFacts): boolean =>

@@ -14,7 +14,7 @@ import type { Settings } from "../../config/sections/settings";
 import type { FeatureComponent, FeatureContext } from "./context";
 import { FeatureResources } from "./featureResources";
 
-export interface FeaturesArgs {
+interface FeaturesArgs {
   readonly settings: Settings;
   readonly secrets: { readonly features: FeatureContext["secrets"] };
   /** A secret that outlives every feature. Each gets another one that is derived from it. */

@@ -46,7 +46,7 @@ const command =
   /(?<=\bhybrid )(up|upgrade|replace-node|secret|recover|restore|destroy|credentials|doctor|status|render|backup|node|app|state)\b/g;
 
 /** Adds a line on the keys and commands that a text names, for a program with settings in code. */
-export function forCode(text: string): string {
+function forCode(text: string): string {
   if (text.includes(noteStart)) return text;
   const keys = text.match(/(?<=(?:^|[\s(])hybrid:)\w+\b(?!:\w)/g) ?? [];
   const notes = new Set([

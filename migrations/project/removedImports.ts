@@ -16,6 +16,9 @@ export interface RemovedImport {
   readonly fix: string;
 }
 
+/** Up to 0.8.0, a clone had an alias of each importable module below `released/`. */
+export const withoutAliasFolder = (path: string): string => path.replace(/^released\//, "");
+
 const ownProgram = "docs/pulumi/components.md";
 const byCluster = `remove it: HybridCluster creates this (${ownProgram})`;
 

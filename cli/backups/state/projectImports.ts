@@ -4,7 +4,7 @@ import path from "node:path";
 import { transformSync } from "@swc/core";
 import { objectAt } from "../../../config/base/json";
 import { packageDirectory } from "../../../config/base/root";
-import type { CodeImport } from "../../../migrations/project/removedImports";
+import { type CodeImport, withoutAliasFolder } from "../../../migrations/project/removedImports";
 import { tryReadJson } from "../../base/files/tryRead";
 
 /* What the code of a project imports of hybrid. It runs none of that code. */
@@ -13,7 +13,7 @@ import { tryReadJson } from "../../base/files/tryRead";
 const entries = ["index.ts", "custom/index.ts"];
 
 /** In a clone, these paths are hybrid's. */
-const ofClone = /^(api$|(catalog|components|config|features|released)(\/|$))/;
+const ofClone = /^(api$|(catalog|components|config|features)(\/|$))/;
 
 /** `hybrid`, `hybrid/policies` and the others. */
 export const publicModules = (): readonly string[] =>
@@ -70,8 +70,9 @@ export function projectImports(directory: string): ReadonlyMap<string, readonly 
       if (!specifier.startsWith(".")) return [];
       const target = path.posix.join(path.posix.dirname(file), specifier);
       const source = sourceAt(directory, target);
-      if (isClone && ofClone.test(target)) {
-        const module = target === "api" ? "hybrid" : `hybrid/${target.replace(/^released\//, "")}`;
+      const inner = withoutAliasFolder(target);
+      if (isClone && ofClone.test(inner)) {
+        const module = inner === "api" ? "hybrid" : `hybrid/${inner}`;
         return [{ ...used, module, exists: source !== undefined }];
       }
       if (source !== undefined) files.add(source);

@@ -67,7 +67,7 @@ const clusterKeys: ReadonlySet<string> = new Set([
 ]);
 
 /** The owner's entry with the keys of its ready-made application that the firewall and the topology read. */
-export const withClusterKeys = <Own extends object>(own: Own, merged: object): Own => ({
+const withClusterKeys = <Own extends object>(own: Own, merged: object): Own => ({
   ...own,
   ...Object.fromEntries(
     Object.entries(merged).filter(
