@@ -44,11 +44,10 @@ function loadError(): ConfigError {
 }
 
 describe("loadConfig", () => {
-  it("refuses dns.provider only in a program of an earlier release", () => {
+  it("reads dns.provider without the list of features", () => {
     const provider = { name: "cloudflare", zones: ["example.net"] };
     setConfig(settingsInput({ dns: { provider } }), { ...secrets, dnsToken: "dns-hunter2" });
-    expect(loadError().message).toContain("expected a program that creates ProviderDns");
-    expect(loadConfig(undefined, {}).settings.dns.provider).toMatchObject(provider);
+    expect(loadConfig().settings.dns.provider).toMatchObject(provider);
   });
 
   test("returns settings and encrypted secrets", async () => {
