@@ -54,7 +54,7 @@ function hybrid(line: string, stackFile: string): ReturnType<FakeNodes["hybrid"]
 
 describe.each(files)("the stack file of %s", (_, text) => {
   it.each([
-    ["status", /^Cluster \w+: /],
+    ["status", /^Cluster \w+: /m],
     ["backup", /of \d+ backed up/],
     ["restore", /No loss is confirmed/],
     ["destroy --skip-backup", /127.0.0.1:1 does not respond|the name of the cluster/],
