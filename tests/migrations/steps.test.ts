@@ -1,4 +1,5 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { positionOf } from "../../cli/backups/state/descent";
 import { migrateState } from "../../cli/stack/state/migrateState";
@@ -23,7 +24,9 @@ class Backend {
   public get copies(): readonly string[] {
     const folder = path.join(this.directory, "keys", "migrated");
     const names = existsSync(folder) ? readdirSync(folder) : [];
-    return names.map((name) => readFileSync(path.join(folder, name), "utf8"));
+    return names
+      .filter((name) => name.endsWith(".json"))
+      .map((name) => readFileSync(path.join(folder, name), "utf8"));
   }
 
   public migrate(known?: Parameters<typeof migrateState>[2]): Promise<boolean> {
@@ -86,6 +89,20 @@ describe("the migration", () => {
     await backend.migrate(parseState(stateOf("09aa349a")).deployment.resources);
     expect(backend.calls).toEqual([]);
   });
+
+  it.each(["team.pub", ".gitignore"])(
+    "hides only its copy from Git, beside the owner's keys/%s",
+    async (name) => {
+      const backend = new Backend(old);
+      const git = (...args: string[]) =>
+        execFileSync("git", args, { cwd: backend.directory, encoding: "utf8" });
+      mkdirSync(path.join(backend.directory, "keys"), { recursive: true });
+      writeFileSync(path.join(backend.directory, "keys", name), "*.pem\n");
+      await backend.migrate();
+      git("init", "--quiet");
+      expect(git("ls-files", "--others", "--exclude-standard", "keys")).toBe(`keys/${name}\n`);
+    },
+  );
 
   it("leaves pending operations, which an import would drop", async () => {
     const pending = '"pending_operations": [{"type": "creating", "resource": {"urn": "a"}}],';

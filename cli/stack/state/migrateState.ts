@@ -9,7 +9,7 @@ import {
 import { dueChanges, dueSteps, titlesOf } from "../../../migrations/steps";
 import { replaceFile } from "../../base/files/newFile";
 import type { StackContext } from "../context";
-import { createKeysFolder, privateMode } from "../keysFolder";
+import { createPrivateFolder, privateMode } from "../keysFolder";
 import { keysFolder } from "../passphrase";
 import { withChanges } from "./stateEdits";
 
@@ -31,7 +31,8 @@ const inUse = (stack: string, sign: string): Error =>
 function saveCopy({ directory, stack }: Target, text: string): string {
   const time = new Date().toISOString().replaceAll(/[-:]/g, "");
   const file = path.join(keysFolder, "migrated", `${path.basename(stack)}-${time}.json`);
-  createKeysFolder(directory);
+  // In a project with settings in code, `keys/` can be the owner's, with files that belong in Git.
+  createPrivateFolder(path.join(directory, path.dirname(file)));
   replaceFile(path.join(directory, file), text, privateMode);
   return file;
 }
