@@ -14,7 +14,7 @@ import { isAuthentic, passphrasesOf } from "./authentication";
 import { type Destinations, destinationsOf, remoteDestinations } from "./destinations";
 import { removeStaleLocks } from "./locks";
 import { requireCurrentImports } from "./requiredEdits";
-import { replaceProject, saveReplaced } from "./restoreProject";
+import { packageNotes, replaceProject, saveReplaced } from "./restoreProject";
 import {
   type BackupChoice,
   readBackup,
@@ -142,7 +142,8 @@ export async function restoreState(
   if (overwrites || withProject) saveReplaced(context, currentText, archive);
   // Before the state, which stays outdated until both are restored.
   const written = withProject ? replaceProject(context, archive) : [];
-  requireCurrentImports(directory);
+  // The next run finds the packages restored.
+  requireCurrentImports(directory, packageNotes(directory, written));
   restoreStackFile(archive, context);
   // The stack file can be new here, and its salt selects the passphrase.
   useStoredPassphrase(stack, directory);

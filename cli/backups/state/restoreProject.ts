@@ -8,14 +8,14 @@ import { tryRead } from "../../base/files/tryRead";
 import type { StackContext } from "../../stack/context";
 import { createKeysFolder, privateMode } from "../../stack/keysFolder";
 import { keysFolder } from "../../stack/passphrase";
-import { npmrcName } from "../../stack/project/npmrc";
+import { installCommand, npmrcName } from "../../stack/project/npmrc";
 import { stackFileOf } from "../../stack/project/pulumiFiles";
 import { firstNames } from "../../stack/texts";
 import type { Archive } from "./archive";
 import { stackFiles } from "./backUp";
 import { withRunningRelease } from "./runningRelease";
 import { projectContent } from "./projectContent";
-import { withoutEdited } from "./requiredEdits";
+import { needsEdits, withoutEdited } from "./requiredEdits";
 import { restoreNpmrc } from "./restoreNpmrc";
 import { localRemote } from "./settings";
 
@@ -77,9 +77,13 @@ export function replaceProject(
   const own = Object.keys(projectContent(directory).files).filter((name) =>
     name.startsWith("custom/"),
   );
-  const removed = [...own, journalName(stack)].filter(
+  const added = [...own, journalName(stack)].filter(
     (name) => !known.includes(name) && existsSync(path.join(directory, name)),
   );
+  const kept = needsEdits(directory, wanted) ? added.filter((name) => own.includes(name)) : [];
+  for (const name of kept)
+    terminal.print(`${name}: is not in the backup, and stays as part of your edit`);
+  const removed = added.filter((name) => !kept.includes(name));
   for (const name of removed) {
     rmSync(path.join(directory, name));
     terminal.print(`${name}: removed`);
@@ -105,3 +109,11 @@ export function replaceProject(
   }
   return written;
 }
+
+/** @param written by `replaceProject` */
+export const packageNotes = (directory: string, written: readonly string[]): readonly string[] =>
+  written.some((name) => /^package(-lock)?\.json$/.test(name))
+    ? [
+        `package.json: the backup has other packages. Fix: ${installCommand(directory)}; in a clone of hybrid, first check out its version`,
+      ]
+    : [];

@@ -3,6 +3,7 @@ import { messageOf } from "../../../config/base/messageOf";
 import { decodeText } from "../../../config/file/yamlText";
 import { readIdentities } from "../../backups/state/encryption";
 import { restoreAccess, restoreState } from "../../backups/state/restore";
+import { packageNotes } from "../../backups/state/restoreProject";
 import { loadBackupSettings } from "../../backups/state/settings";
 import { hasBucket } from "../../backups/state/stackBucket";
 import { exitCodes } from "../../base/command/exitCodes";
@@ -10,7 +11,6 @@ import { parseTime } from "../../base/time";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { Invocation } from "../../stack/command";
 import { identityFile } from "../../stack/passphrase";
-import { installCommand } from "../../stack/project/npmrc";
 
 type StateRestore = Invocation<{
   readonly remote: string | undefined;
@@ -66,11 +66,9 @@ export async function run(invocation: StateRestore): Promise<number> {
       `Pulumi.${stack}.yaml: differs from the sheet, which has reached the backups, in ${keys.join(", ")}. Fix: 'hybrid restore --stack ${stack}' offers the edit`,
     );
   }
-  if (!written.some((name) => /^package(-lock)?\.json$/.test(name)))
-    return previewRestored(invocation);
-  invocation.terminal.note(
-    `package.json: the backup has other packages. Fix: ${installCommand(directory)}; in a clone of hybrid, first check out its version`,
-  );
+  const [note] = packageNotes(directory, written);
+  if (note === undefined) return previewRestored(invocation);
+  invocation.terminal.note(note);
   return exitCodes.incomplete;
 }
 

@@ -47,6 +47,9 @@ async function upload(
   const files = {
     ...(npmrc !== undefined && { ".npmrc": { base64: btoa(npmrc), isExecutable: false } }),
     ...(code !== undefined && { "custom/index.ts": { base64: btoa(code), isExecutable: false } }),
+    ...(code !== undefined && {
+      "custom/names.ts": { base64: btoa("// saved"), isExecutable: false },
+    }),
     "package-lock.json": { base64: "", isExecutable: false },
   };
   const written = writeArchive({
@@ -169,6 +172,37 @@ describe("a project whose code imports a removed module", () => {
     expect(imported === "" && second.output).toBe(false);
     await fetchWith({});
     expect(readFileSync(file(), "utf8")).toBe(edit);
+  });
+
+  it("keeps the other files of that edit, but only against a backup that needs it", async () => {
+    const line = "state restore --stack prod --with-project";
+    const custom = path.dirname(file());
+    const texts = () =>
+      readdirSync(custom).map((name) => readFileSync(path.join(custom, name), "utf8"));
+    await fetchWith({});
+    expect((await hybrid(line)).code).toBe(1);
+    const own = { "copy.ts": "// copied", "index.ts": 'import "./copy";', "names.ts": "// edited" };
+    for (const [name, text] of Object.entries(own)) writeFileSync(path.join(custom, name), text);
+    expect((await hybrid(line)).code).toBe(0);
+    expect(texts()).toEqual(Object.values(own));
+
+    await upload({ version: "0.4.0", isClone: true }, {}, cipher, undefined, edit);
+    await hybrid(line);
+    expect(texts()).toEqual([edit, "// saved"]);
+  });
+
+  it("names the other packages of the backup in that stop", async () => {
+    await upload(
+      { version: runningVersion(), isClone: false },
+      {},
+      cipher,
+      undefined,
+      'import "hybrid/catalog";',
+    );
+    await fetchWith({});
+    writeFileSync(path.join(directory, "package-lock.json"), "{}");
+    const { stderr } = await hybrid("state restore --stack prod --with-project");
+    expect(stderr).toMatch(/which is removed.*\n.*other packages. Fix: npm/);
   });
 
   it("overwrites a file that no restore has asked to edit", async () => {
