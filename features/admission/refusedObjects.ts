@@ -1,9 +1,8 @@
-import type { Wait } from "../../cli/base/wait";
 import type { Cluster } from "../../cli/stack/cluster/cluster";
 import { isDeleted, nameOf } from "../../cli/stack/cluster/objects";
 import { type JsonObject, numberAt, objectsAt, textAt } from "../../config/base/json";
 import { toStrings } from "../../config/base/values";
-import { type Judge, withTrial } from "./trial";
+import { type Judge, type TrialContext, withTrial } from "./trial";
 
 /** What admission would refuse of one existing object, if that were created again. */
 export interface Refused {
@@ -156,7 +155,7 @@ async function refusedByGatekeeper(
 
 /** @throws Error if any look fails */
 export async function refusedObjects(
-  context: { readonly cluster: Cluster; readonly wait: Wait },
+  context: TrialContext,
   planned: Enforcement,
 ): Promise<readonly Refused[]> {
   const { cluster } = context;

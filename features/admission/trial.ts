@@ -31,6 +31,12 @@ export interface Verdict {
   readonly reachesWebhook: boolean;
 }
 
+export interface TrialContext {
+  readonly cluster: Cluster;
+  readonly wait: Wait;
+  readonly interruption: AbortSignal;
+}
+
 /** Judges the object at a path. Undefined if it does not exist. */
 export type Judge = (path: string, object: JsonObject) => Promise<Verdict | undefined>;
 
@@ -121,8 +127,9 @@ async function dryRun(cluster: Cluster, id: string, path: string, author: string
 }
 
 const judgeOf =
-  (cluster: Cluster, wait: Wait, id: string): Judge =>
+  ({ cluster, wait, interruption }: TrialContext, id: string): Judge =>
   async (path, object) => {
+    interruption.throwIfAborted();
     const author = authorOf(object);
     // Admission knows Kubernetes by its user, which a dry run of the administrator lacks.
     if (author === "kube-controller-manager") return { refusals: [], reachesWebhook: false };
@@ -140,9 +147,20 @@ const judgeOf =
     return wait.until(look, { what: `the API server's verdict on ${path}`, seconds: 60 });
   };
 
-async function deleteCopies(cluster: Cluster): Promise<void> {
+async function deleteCopies(cluster: Cluster, labelSelector: string): Promise<void> {
   for (const path of Object.values(collections))
-    await cluster.ask({ method: "DELETE", path, query: { labelSelector: trialKey } });
+    await cluster.ask({ method: "DELETE", path, query: { labelSelector } });
+}
+
+/** A trial that starts deletes the copies of every other. An object would then pass a rule that has not seen it. */
+async function requireCopies(
+  cluster: Cluster,
+  labelSelector: string,
+  count: number,
+): Promise<void> {
+  const lists = Object.values(collections).map((path) => cluster.list(path, { labelSelector }));
+  if ((await Promise.all(lists)).flat().length !== count)
+    throw new Error("another run has checked them at the same time");
 }
 
 /**
@@ -151,20 +169,23 @@ async function deleteCopies(cluster: Cluster): Promise<void> {
  * @param policies each a ValidatingAdmissionPolicy of `policyOf`
  */
 export async function withTrial<Result>(
-  { cluster, wait }: { readonly cluster: Cluster; readonly wait: Wait },
+  context: TrialContext,
   policies: readonly JsonObject[],
   namespaces: readonly string[],
   work: (judge: Judge) => Promise<Result>,
 ): Promise<Result> {
   const id = randomBytes(8).toString("hex");
   const copies = [...policies, signalling()].flatMap((policy) => copyOf(policy, id, namespaces));
-  await deleteCopies(cluster);
+  const [{ cluster }, own] = [context, `${trialKey}=${id}`];
+  await deleteCopies(cluster, trialKey);
   try {
     for (const copy of copies)
       await cluster.create(collections[copy["kind"] as keyof typeof collections], copy);
-    return await work(judgeOf(cluster, wait, id));
+    const result = await work(judgeOf(context, id));
+    await requireCopies(cluster, own, copies.length);
+    return result;
   } finally {
     // Its error would hide that of the work, and a copy that stays has no effect.
-    await deleteCopies(cluster.impatient).catch(() => undefined);
+    await deleteCopies(cluster.impatient, own).catch(() => undefined);
   }
 }

@@ -49,7 +49,10 @@ const checkReservedNamespaces: UpNotes = async (plan, context) => {
   const { stack, wait, interruption } = context;
   const warn = `To deploy without enforcing there: pulumi config set --stack ${stack} --path hybrid:admission.reservedNamespaces warn`;
   const look = async (): Promise<readonly Refused[]> =>
-    refusedObjects({ cluster: (await context.administrator()).cluster, wait }, enforcement);
+    refusedObjects(
+      { cluster: (await context.administrator()).cluster, wait, interruption },
+      enforcement,
+    );
   const refused = await look().catch((error: unknown) => {
     interruption.throwIfAborted();
     throw new FixableError(
