@@ -1,7 +1,8 @@
 import { writeJournal } from "../../cli/backups/loss/journal";
 import { parseState } from "../../config/base/pulumi/state";
 import { closeFakeNodes, controlPlane, FakeNodes, worker } from "../cli/maintenance/fakeNodes";
-import type { FakeProgram } from "../support/runHybrid";
+import { fakeProject } from "../support/fakeCluster";
+import { type FakeProgram, runHybrid } from "../support/runHybrid";
 import { homeNode } from "../support/settings";
 
 /* `tests/cli/upCommand.test.ts` has the same for `hybrid up`. */
@@ -63,4 +64,18 @@ it("'hybrid restore' migrates before it deploys", async () => {
   const env = { PULUMI_BACKEND_URL: `file://${fake.directory}` };
   await fake.hybrid("restore --yes", { onPause: fake.cluster.onPause, env });
   expect(fake.actions).toEqual(["migrate", "deploy"]);
+});
+
+it("'hybrid state migrate' says what Ctrl-C in an export has left", async () => {
+  const ctrlC = new AbortController();
+  const pulumi: FakeProgram = () => {
+    ctrlC.abort();
+    return { code: 130 };
+  };
+  const { stderr } = await runHybrid("state migrate --stack main", {
+    directory: fakeProject({}),
+    interruption: ctrlC.signal,
+    programs: { pulumi },
+  });
+  expect(stderr).toContain("interrupted: the state of main is not migrated");
 });
