@@ -104,6 +104,14 @@ describe("the migration", () => {
     },
   );
 
+  it("imports nothing without its copy", async () => {
+    const backend = new Backend(old);
+    mkdirSync(path.join(backend.directory, "keys"), { recursive: true });
+    writeFileSync(path.join(backend.directory, "keys", "migrated"), "");
+    await expect(backend.migrate()).rejects.toThrow(/its copy keys.* cannot be written.*Fix:/);
+    expect(backend.calls).toEqual(["export"]);
+  });
+
   it("leaves pending operations, which an import would drop", async () => {
     const pending = '"pending_operations": [{"type": "creating", "resource": {"urn": "a"}}],';
     const backend = new Backend(old.replace('"resources"', `${pending}$&`));

@@ -1,5 +1,6 @@
 import path from "node:path";
 import { FixableError } from "../../../config/base/fixableError";
+import { messageOf } from "../../../config/base/messageOf";
 import {
   type ExportedState,
   parseState,
@@ -31,9 +32,16 @@ const inUse = (stack: string, sign: string): Error =>
 function saveCopy({ directory, stack }: Target, text: string): string {
   const time = new Date().toISOString().replaceAll(/[-:]/g, "");
   const file = path.join(keysFolder, "migrated", `${path.basename(stack)}-${time}.json`);
-  // In a project with settings in code, `keys/` can be the owner's, with files that belong in Git.
-  createPrivateFolder(path.join(directory, path.dirname(file)));
-  replaceFile(path.join(directory, file), text, privateMode);
+  try {
+    // In a project with settings in code, `keys/` can be the owner's, with files that belong in Git.
+    createPrivateFolder(path.join(directory, path.dirname(file)));
+    replaceFile(path.join(directory, file), text, privateMode);
+  } catch (error) {
+    throw new FixableError(
+      `${stack}: the state is not migrated, because its copy ${file} cannot be written: ${messageOf(error)}`,
+      "free some space, or make that folder writable, and repeat the command",
+    );
+  }
   return file;
 }
 
