@@ -3,15 +3,14 @@ import type { Judging } from "./checks/common/judgeFindings";
 import { ConfigError } from "./problems/configError";
 import { joinProblems } from "./joinProblems";
 import { withDeployedDatabases } from "../migrations/state/databases";
-import { stateReader, type ReadState } from "./base/pulumi/cli";
-import { decryptSettings, encryptedPaths } from "./file/encryptedSettings";
+import type { ReadState } from "./base/pulumi/cli";
+import { encryptedPaths } from "./file/encryptedSettings";
 import type { Features } from "./model/features/feature";
 import { withFilesBeside } from "./file/filesBeside";
 import { textFix } from "./problems/fix";
 import type { Problem } from "./problems/problem";
 import { projectDirectory } from "./base/root";
 import type { Settings } from "./sections/settings";
-import { readStackFile } from "./file/stackFile";
 import { parseStackFile } from "./file/stackText";
 import { validate } from "./validate";
 
@@ -66,21 +65,3 @@ export function parseSettings(
 export function printWarning(message: string): void {
   console.warn(`warning: ${message}`);
 }
-
-/**
- * Reads, decrypts and validates the settings of a stack. Prints warnings on standard error.
- *
- * @param root directory of the stack files
- * @param features default: only the sections of the core are valid
- * @throws ConfigError with all problems of the file
- */
-export const loadSettings = (root: string, stack: string, features?: Features): Settings =>
-  parseSettings(
-    decryptSettings(root, stack, readStackFile(root, stack), features),
-    stack,
-    printWarning,
-    root,
-    features,
-    stateReader(stack, root),
-    { goesOn: true },
-  );

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import type { NodeSettings } from "../../../config/sections/settings";
-import { loadSettings } from "../../../config/stackSettings";
+import { loadSettings } from "../../../tests/support/loadSettings";
 import { features } from "../../../features";
 import type { Machine } from "../../../simulation/machine";
 import { machineVendors } from "../../../simulation/machineVendors";

@@ -1,7 +1,7 @@
 import { firewallRules } from "../../../components/machines/firewallRules";
 import { publishedPorts } from "../../../components/gateway/publishedPorts";
 import { root } from "../../../config/base/root";
-import { loadSettings } from "../../../config/stackSettings";
+import { loadSettings } from "../../../tests/support/loadSettings";
 import { features } from "../../../features";
 import { runInside } from "../../grounds/daemons/inside";
 import { missingPrerequisites } from "../../grounds/daemons/prerequisites";

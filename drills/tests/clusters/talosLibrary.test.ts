@@ -7,7 +7,7 @@ import { type Json, objectAt, valueAt } from "../../../config/base/json";
 import { outputOf } from "../../../config/base/processes";
 import { packageDirectory } from "../../../config/base/root";
 import type { NodeSettings, Settings } from "../../../config/sections/settings";
-import { loadSettings } from "../../../config/stackSettings";
+import { loadSettings } from "../../../tests/support/loadSettings";
 import {
   generatorContract,
   pluginKinds,

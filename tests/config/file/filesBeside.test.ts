@@ -5,7 +5,7 @@ import { stringify } from "yaml";
 import { messageOf } from "../../../config/base/messageOf";
 import { planZones } from "../../../config/model/dns/plan";
 import type { Settings } from "../../../config/sections/settings";
-import { loadSettings } from "../../../config/stackSettings";
+import { loadSettings } from "../../support/loadSettings";
 import { settingsInput } from "../../support/settings";
 
 const outside = mkdtempSync(path.join(tmpdir(), "files-beside-"));

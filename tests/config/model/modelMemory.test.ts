@@ -7,7 +7,7 @@ import {
   reserveMiB,
   overheadMiB,
 } from "../../../config/model/cluster/modelMemory";
-import { loadSettings } from "../../../config/stackSettings";
+import { loadSettings } from "../../support/loadSettings";
 import { root } from "../../../config/base/root";
 
 const model = fc.record({

@@ -4,7 +4,7 @@ import {
 } from "../../../../components/dns/galera/serverConfiguration";
 import type { GaleraOptions } from "../../../../config/model/dns/galeraOptions";
 import { root } from "../../../../config/base/root";
-import { loadSettings } from "../../../../config/stackSettings";
+import { loadSettings } from "../../../../tests/support/loadSettings";
 import { features } from "../../../../features";
 
 /** The settings of a Galera cluster that differ between clusters. */
