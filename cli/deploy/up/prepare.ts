@@ -59,7 +59,10 @@ function firstOverview({ state, stack }: UpContext): Promise<ExportedState> {
 /** The program refuses them too, but only after the snapshot was created. */
 function refusePlaceholders({ settings, stack }: UpContext, state: ExportedState): void {
   // A running cluster has its snapshot, and first admits a changed admin address. The program then refuses.
-  const judging = { goesOn: hasMachineSecrets(state), exemptions: settings.policy?.exemptions };
+  const judging = {
+    goesOn: hasMachineSecrets(state),
+    exemptions: settings.policy?.exemptions ?? [],
+  };
   const problems = judgeFindings(placeholderProblems(settings), judging).filter(isError);
   if (problems.length > 0) throw new ConfigError(problems, stack);
 }
