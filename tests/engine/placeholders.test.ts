@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { restoreVariable } from "../../config/base/pulumi/restoreRun";
 import { simulatedVariable } from "../../config/base/pulumi/simulatedRun";
 import { configOf } from "../../simulation/engine/dummyStack";
 import { EngineProject, root } from "../support/engine";
@@ -12,14 +13,15 @@ afterAll(() => {
 });
 
 /** Without its secrets, the program stops before its first resource. */
-async function realPreview(): Promise<string> {
+async function realPreview(env: NodeJS.ProcessEnv = {}): Promise<string> {
   const { stdout, stderr } = await project.pulumi(["preview", "--stack", "mine"], {
+    ...env,
     [simulatedVariable]: undefined,
   });
   return stdout + stderr;
 }
 
-it("a run with real vendors refuses the example values, but not the e-mail address of a running cluster", async () => {
+it("a run with real vendors refuses the example values, also in a running cluster, and a restore only a closed firewall", async () => {
   project.createStack("mine");
   const config = configOf(readFileSync(path.join(root, "Pulumi.lab.yaml"), "utf8"));
   project.configure("mine", config, { "hybrid:hcloudToken": "token" });
@@ -32,7 +34,8 @@ it("a run with real vendors refuses the example values, but not the e-mail addre
   const cluster = { talosVersion: "v1.13.9", kubernetesVersion: "v1.36.3" };
   const resources = [{ urn: `urn:pulumi:mine::hybrid::${type}::lab`, type, inputs: { cluster } }];
   project.writeState("mine", { manifest: { time: "2026-01-03T00:00:00Z" }, resources });
-  const ofRunning = await realPreview();
-  expect(ofRunning).toContain("warning: hybrid:certificates.email: ");
-  expect(ofRunning).toMatch(/problems:[^]*hybrid:network\.adminCidrs\[0\]: /);
+  expect(await realPreview()).toMatch(/problems:[^]* {2}hybrid:certificates\.email: /);
+  const ofRestore = await realPreview({ [restoreVariable]: "true" });
+  expect(ofRestore).toContain("warning: hybrid:certificates.email: ");
+  expect(ofRestore).toMatch(/problems:[^]*hybrid:network\.adminCidrs\[0\]: /);
 });
