@@ -18,9 +18,9 @@ export const lastRelease = "0.8.0";
 /** The commit of the last release. */
 export const releaseCommit: string = releaseCommits[lastRelease];
 
-/** Up to 0.7.0, the files of these folders are in `tools/` itself. */
-function toolsFolder(release: string, name: "go" | "loader"): string {
-  const folder = path.join(release, "tools", name);
+/** Up to 0.7.0, the Go modules are in `tools/` itself. */
+function goFolder(release: string): string {
+  const folder = path.join(release, "tools", "go");
   return existsSync(folder) ? folder : path.dirname(folder);
 }
 
@@ -39,7 +39,7 @@ export function checkOutRelease(root: string, directory: string, commit: string)
   }
   // With its own modules, the release would build other versions, and link them into the shared `.tools`.
   for (const name of ["pulumi", "kubernetes", "etcd", "talos-config", "helm", "gateway-api"]) {
-    const target = path.join(toolsFolder(directory, "go"), name);
+    const target = path.join(goFolder(directory), name);
     rmSync(target, { recursive: true, force: true });
     cpSync(path.join(root, "tools", "go", name), target, {
       recursive: true,
@@ -51,7 +51,7 @@ export function checkOutRelease(root: string, directory: string, commit: string)
 /** The last release for a benchmark. It keeps its shortcuts with the SDK of this checkout. */
 export function checkOutBaseline(root: string, directory: string): void {
   checkOutRelease(root, directory, releaseCommit);
-  const file = path.join(toolsFolder(directory, "loader"), "testedSdk.js");
+  const file = path.join(directory, "tools", "loader", "testedSdk.js");
   rmSync(file);
   symlinkSync(path.join(root, "tools", "loader", "testedSdk.js"), file);
 }
