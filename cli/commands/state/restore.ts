@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { messageOf } from "../../../config/base/messageOf";
+import { recoveryVariable } from "../../../config/base/pulumi/recoveryRun";
 import { decodeText } from "../../../config/file/yamlText";
 import { readIdentities } from "../../backups/state/encryption";
 import { restoreAccess, restoreState } from "../../backups/state/restore";
@@ -76,7 +77,9 @@ export async function run(invocation: StateRestore): Promise<number> {
 async function previewRestored({ stack, pulumi, terminal }: StateRestore): Promise<number> {
   terminal.print("running a preview …");
   const args = ["preview", "--expect-no-changes", "--diff", "--color=never"];
-  const { code, stdout, stderr } = await pulumi.run(args);
+  // As in `hybrid recover`, a finding does not fail this preview.
+  const env = { ...process.env, [recoveryVariable]: "true" };
+  const { code, stdout, stderr } = await pulumi.with({ env }).run(args);
   if (code === 0) {
     terminal.print("the preview has no changes");
     return exitCodes.success;

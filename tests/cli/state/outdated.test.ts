@@ -6,6 +6,7 @@ import { refuseOutdatedState } from "../../../cli/backups/state/refuseOutdatedSt
 import { replaceProject } from "../../../cli/backups/state/restoreProject";
 import { exitCodes } from "../../../cli/base/command/exitCodes";
 import { checkDestinations } from "../../../cli/health/doctor/stateBackup";
+import { recoveryVariable } from "../../../config/base/pulumi/recoveryRun";
 import { type Answer, pulumiProgram } from "../../support/fakePulumi";
 import { fakeContext, fakeMachine, runHybrid } from "../../support/runHybrid";
 import { deployed, newState } from "./states";
@@ -39,7 +40,9 @@ async function machine(state: string, place = remote) {
   mkdirSync(path.join(directory, "keys"));
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(directory, name), text);
   const listed = { name: "prod", lastUpdate: "2020-01-01" };
-  const answer: Answer = (args, { input }) => {
+  const answer: Answer = (args, { input, env }) => {
+    if (args[0] === "preview" && own.hasFinding && env?.[recoveryVariable] !== "true")
+      return { code: 255, stderr: "error: Pulumi.prod.yaml has 1 problem" };
     if (args[1] !== "import") return { stdout: own.state };
     if (own.isReadOnly) return { code: 255, stderr: "error: access denied" };
     own.state = String(input);
@@ -53,6 +56,7 @@ async function machine(state: string, place = remote) {
     directory,
     listed,
     isReadOnly: false,
+    hasFinding: false,
     /** As Pulumi Cloud does. */
     countsImports: false,
     hybrid: (line: string) =>
@@ -189,6 +193,14 @@ it("saves a state before it overwrites it", async () => {
   const [, folder = ""] = /saved in (.*)/.exec(stdout) ?? [];
   expect(readFileSync(path.join(old.directory, folder, "state.json"), "utf8")).toBe(first);
   expect(await old.compare()).toBe("");
+});
+
+it("restores a state without an error while a finding stands", async () => {
+  await (await machine(deployed(first, inYear(2021), "new"))).hybrid("state backup");
+  const old = await machine(first);
+  old.hasFinding = true;
+  const { code, stdout } = await old.hybrid("state restore --replace");
+  expect([code, stdout]).toEqual([0, expect.stringContaining("the preview has no changes")]);
 });
 
 it("warns if catching up changes files that another stack uses too", async () => {
