@@ -36,7 +36,7 @@ export function overview(names: readonly string[]): string {
       own
         .map(entryOf)
         .join(",  ")
-        .match(/\S.{0,76}(?= {2}|$)/g) ?? [];
+        .match(/\S.{0,83}(?= {2}|$)/g) ?? [];
     return lines.map((line, index) => [index === 0 ? title : "", line.replaceAll(",  ", ", ")]);
   });
   return [
