@@ -69,7 +69,7 @@ it.each<[string, RegExp, readonly string[]]>([
   ["a shared directory", /^hybrid-app-jellyfin-shared-/, []],
   ["client secrets that stored ones replace", /^hybrid-login-client-/, []],
   ["the key of Authentik", /^hybrid-login-secret-key$/, ["protected hybrid-login-secret-key"]],
-  ["a namespace that is not retained", /^hybrid-app-www/, ["protected hybrid-app-www"]],
+  ["a namespace that the migration retains", /^hybrid-app-www/, []],
 ])("the deletion of %s gets its verdict", (_, deleted, rules) => {
   expect(rulesOf(planOf(deleted))).toEqual(rules);
 });
@@ -96,7 +96,6 @@ it("a claim that is really deleted needs an override of its own", () => {
   expect(rulesOf(planOf(git, [], { retainOnDelete: false }))).toEqual([
     "volume hybrid-app-git-var-lib-gitea",
     "volume hybrid-app-git-etc-gitea",
-    "protected hybrid-app-git",
     "removal git",
   ]);
 });

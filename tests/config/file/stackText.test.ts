@@ -151,15 +151,23 @@ describe("parseSettings", () => {
     const warn = jest.fn();
     parseSettings(`${stackFile()}  apps:a: b\nnotes: {}\n`, "mine", warn);
     expect(warn.mock.calls).toEqual([
-      [expect.stringMatching(/^notes: unknown key/)],
-      [expect.stringMatching(/^apps:a: expected an encrypted/)],
+      [expect.stringMatching(/^notes: unknown key/), expect.objectContaining({ path: "notes" })],
+      [
+        expect.stringMatching(/^apps:a: expected an encrypted/),
+        expect.objectContaining({ path: "apps:a" }),
+      ],
     ]);
   });
 
   it("warns of an optional section under an unrelated prefix, and rejects a required one", () => {
     const warn = jest.fn();
     parseSettings(stackFile().replace("hybrid:dns", "off:dns"), "mine", warn);
-    expect(warn.mock.calls).toEqual([[expect.stringContaining('got "off:"; the program ignores')]]);
+    expect(warn.mock.calls).toEqual([
+      [
+        expect.stringContaining('got "off:"; the program ignores'),
+        expect.objectContaining({ isWarning: true }),
+      ],
+    ]);
     expect(() => parseSettings(stackFile().replace("hybrid:nodes", "prod:nodes"))).toThrow(
       /1 problem:.*rename prod:nodes to hybrid:nodes$/s,
     );
