@@ -138,11 +138,24 @@ async function checkStop(scenario: Scenario): Promise<void> {
   context.check("it names a pod of the Deployment", end.output.includes("Pod default/"), false);
 }
 
+/** The audit of 0.7.0 records 20 violations, which the platform's own pods fill. That is not taken for "none". */
+async function checkStopAtIncompleteAudit({ context, shell }: Scenario): Promise<void> {
+  const totals = "kubectl get constraints --output jsonpath='{.items[*].status.totalViolations}'";
+  const isIncomplete = async (): Promise<boolean> =>
+    (await shell.type(totals)).split(" ").some((total) => Number(total) > 20);
+  await context.eventually("the audit has over 20 violations", true, isIncomplete, waitSeconds);
+  const end = await shell.owner.hybrid(up(true));
+  context.measure("its output", `\n${end.output}`);
+  checkEnd(context, end, 1);
+  const namesCauseAndFix = /lists\s+only\s+20\s+of.*reservedNamespaces\s+warn/s.test(end.output);
+  context.check("it names the incomplete audit, and the setting", namesCauseAndFix, true);
+}
+
 async function update(scenario: Scenario): Promise<void> {
   const { context, shell } = scenario;
   shell.owner.install(root);
   useChartOfModule(shell.owner);
-  await checkStop(scenario);
+  await checkStopAtIncompleteAudit(scenario);
   await checkDefault(scenario, "accepted");
   await shell.type(manualBlock("reservedNamespaces warn"));
   requireEnd(context, await shell.owner.hybrid(up(true)), 0);
@@ -312,7 +325,7 @@ async function run(context: DrillContext, estate: Estate): Promise<void> {
     await context.step("the update stops, until the owner sets warn", () => update(older));
     const restored = onNewLaptop(stack);
     await context.step("a restore does not start to enforce", () => restore(restored));
-    await context.step("hybrid up does, without the Deployment", () => enforce(restored));
+    await context.step("a deployment does, without the Deployment web", () => enforce(restored));
     await context.step("a restore keeps that", () => restoreEnforcing(onNewLaptop(stack)));
     const next = onNewLaptop(newStack);
     await context.step("a new cluster refuses at once", () => deployNew(next));
@@ -328,7 +341,7 @@ async function run(context: DrillContext, estate: Estate): Promise<void> {
 export const gatekeeperDrill: Declaration = {
   name: "gatekeeper",
   description:
-    "the real Gatekeeper follows the manual, and leaves no policy; hybrid up names the violators before default refuses",
+    "the real Gatekeeper follows the manual, and leaves no policy; a deployment names the violators before default refuses",
   tools: [...backupTools, "gatekeeper"],
   missing: () => missingPrerequisites({ commands: { age: "age" } }),
   run: (context) => withEstate(context, (estate) => run(context, estate)),
