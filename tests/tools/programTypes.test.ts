@@ -35,7 +35,7 @@ function check(): string {
 
 beforeEach(() => {
   checkout = mkdtempSync(path.join(tmpdir(), "hybrid types "));
-  for (const name of ". catalog components config features policies released sdks".split(" ")) {
+  for (const name of ". catalog components config features migrations policies sdks".split(" ")) {
     write(`${name}/index.ts`, "");
   }
   for (const name of ["api.ts", "package-lock.json", "tsconfig.json"]) write(name, "{}");
@@ -74,7 +74,7 @@ it("checks an archive without Git once", () => {
 it("fails until an error in custom/ is corrected", () => {
   write("custom/index.ts", "wrong");
   expect(check()).toContain("custom/index.ts:wrong");
-  expect(check()).toContain("TYPES=0");
+  expect(check()).toContain("--skip-types");
   write("custom/index.ts", "right");
   expect(check()).toBe("passed");
 });

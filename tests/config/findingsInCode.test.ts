@@ -1,11 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type ClusterSettings, validatedSettings } from "../../config/settingsInCode";
+import { recoveryVariable } from "../../config/base/pulumi/recoveryRun";
 import { exportedResources } from "../../config/base/pulumi/stackState";
 import { settingsInput } from "../support/settings";
 
 jest.mock("../../config/base/pulumi/stackState", () => ({ exportedResources: jest.fn() }));
 
-it("refuses a newer check's fault in settings in code only if it is not deployed", async () => {
+it("refuses a finding in settings in code, also if it is deployed, and only warns in a repair", async () => {
   await pulumi.runtime.setMocks({ newResource: () => ({ id: "", state: {} }), call: () => ({}) });
   const warn = jest.spyOn(pulumi.log, "warn").mockResolvedValue();
   const target = "a1.cfargotunnel.com";
@@ -13,6 +14,9 @@ it("refuses a newer check's fault in settings in code only if it is not deployed
   jest.mocked(exportedResources).mockReturnValue([]);
   expect(() => validatedSettings(given)).toThrow("tunnels are not supported");
   jest.mocked(exportedResources).mockReturnValue([{ urn: "v1:Gateway::a", inputs: { target } }]);
+  expect(() => validatedSettings(given)).toThrow("tunnels are not supported");
+  const env = jest.replaceProperty(process, "env", { ...process.env, [recoveryVariable]: "true" });
   expect(validatedSettings(given).dns.target).toBe(target);
   expect(warn).toHaveBeenCalledWith(expect.stringMatching(/^settings.dns.target: .*tunnels/));
+  env.restore();
 });
