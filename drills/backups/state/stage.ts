@@ -102,19 +102,22 @@ export const backupCommand = (remote: string = places.remote): readonly string[]
 ];
 export const backUp = (remote?: string): Promise<Finished> => attempt("env", backupCommand(remote));
 
+const restoreDefaults = {
+  "--stack": "prod",
+  "--identity": places.identity,
+  "--remote": places.remote,
+};
+
 export const restoreCommand = (...options: readonly string[]): readonly string[] => [
   ...stateCommand,
   "restore",
-  "--stack",
-  "prod",
-  "--identity",
-  places.identity,
-  "--remote",
-  places.remote,
+  ...Object.entries(restoreDefaults).flatMap((option) =>
+    options.includes(option[0]) ? [] : option,
+  ),
   ...options,
 ];
 
-/** Restores the newest backup. Of repeated options, the last one is used. */
+/** Restores the newest backup. An option replaces its default. */
 export const restore = (...options: readonly string[]): Promise<Finished> =>
   attempt("env", restoreCommand(...options));
 
