@@ -186,7 +186,7 @@ async function restore(scenario: Scenario): Promise<void> {
 async function enforce(scenario: Scenario): Promise<void> {
   const { context, shell } = scenario;
   await checkStop(scenario);
-  await shell.type("kubectl delete deployment web --cascade foreground");
+  await shell.type("kubectl delete deployment web --cascade=foreground");
   const end = await shell.owner.hybrid(up(true));
   requireEnd(context, end, 0);
   context.check("it reports the start", startsToEnforce(end), true);
