@@ -29,6 +29,8 @@ export const sectionExamples: Readonly<Record<keyof CoreSettings, string>> = {
   talosPatches: `
   worker:
     - machine: { sysctls: { vm.max_map_count: "262144" } }`,
+  hetznerVolumes: `
+  team: { count: 1, totalGiB: 20 }`,
   keyNumbers: `
   app/diary/SESSION_KEY: 2`,
   helmValues: `

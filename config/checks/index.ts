@@ -58,6 +58,7 @@ import { readyMade } from "./applications/readyMade";
 import { readyMadeLimits } from "./applications/readyMadeLimits";
 import { reservedVmId } from "./nodes/reservedVmId";
 import { serverLocations } from "./sizing/serverLocations";
+import { hetznerVolumes } from "./storage/hetznerVolumes";
 import { shares } from "./storage/shares";
 import { siteSettings } from "./nodes/siteSettings";
 import { ownNames } from "./dns/ownNames";
@@ -141,6 +142,7 @@ const inOrder: readonly Check[] = [
   appLimits,
   appAttachments,
   machineVolumes,
+  hetznerVolumes,
   appExtensions,
   externalApps,
   stoppedApps,

@@ -335,6 +335,10 @@ const rules = {
     note: "Some fields reboot the node, without a drain. The encryption of a volume has the rule of `nodes[].diskEncryption`.",
   },
   helmValues: { ...inPlace, note: "The chart decides which pods restart." },
+  hetznerVolumes: {
+    ...inPlace,
+    note: "A lower value stops no pod and deletes no volume. For a new or removed class, the API servers restart one by one.",
+  },
   keyNumbers: {
     ...inPlace,
     note: "Pods restart with the new value. Data that needs the old one is unreadable.",

@@ -24,6 +24,7 @@ import {
   registryHost,
   releaseVersion,
 } from "./values/formats";
+import { hetznerVolumesSchema } from "./hetznerVolumes";
 import { inferenceSchema } from "./inference";
 import { keyNumbersSchema } from "./keyNumbers";
 import { hetznerLocation, nodeSchema } from "./node";
@@ -407,6 +408,7 @@ export const settingsSchema = z.strictObject({
   smtp: smtpSchema
     .optional()
     .describe("The relay for the mail of the login, alerts and applications. Default: none."),
+  hetznerVolumes: hetznerVolumesSchema,
   keyNumbers: keyNumbersSchema,
   policy: policySchema.optional().describe("What the policy pack accepts in this stack."),
 });

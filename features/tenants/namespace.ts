@@ -34,6 +34,12 @@ export const storageClassesOf = (
 
 export type StorageClasses = ReturnType<typeof storageClassesOf>;
 
+const mostClaims = 5;
+
+/** Hetzner bills at least 10 GB for each claim, so more of them would cost far more than `storageGiB`. */
+export const mostClaimsOf = ({ site, storageGiB }: Tenant): number =>
+  site === "vps" ? Math.min(mostClaims, Math.ceil(storageGiB / 10)) : mostClaims;
+
 const kept = (tenant: Tenant) => ({
   ...inNamespace(tenant, "tenant"),
   annotations: keepAnnotation,

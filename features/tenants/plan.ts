@@ -14,7 +14,7 @@ import type { Monitoring } from "../monitoring/schema";
 import { agentName, agentOf, agentRole, agentTokenOf } from "./agent";
 import { backupPriorityClass, defaultLabels, defaults } from "./defaults";
 import { guards } from "./guards";
-import { limitsOf, storageClassesOf } from "./namespace";
+import { limitsOf, mostClaimsOf, storageClassesOf } from "./namespace";
 import { podWarnings } from "./podWarnings";
 import { releasedVolumes } from "./releasedVolumes";
 import { repositoryOf } from "./repository";
@@ -119,6 +119,15 @@ export function planTenants(
       ...agentOf(tenant, core),
       ...repositoryOf(tenant, core),
     ]),
+    tenantVolumes: tenants
+      .filter(({ storageGiB }) => storageGiB > 0)
+      .map((tenant) => ({
+        tenant: tenant.name,
+        namespace: tenant.namespace,
+        storageClass: storageClasses[tenant.site],
+        count: mostClaimsOf(tenant),
+        totalGiB: tenant.storageGiB,
+      })),
     tenantListeners: tenants.flatMap(({ name, namespace, listeners }) =>
       listeners.map((hostname) => ({
         hostname,

@@ -2,6 +2,7 @@
 export const resourceType = {
   stack: "pulumi:pulumi:Stack",
   hybridCluster: "hybrid:cluster:HybridCluster",
+  hetznerAllowances: "hybrid:cluster:HetznerAllowances",
   app: "hybrid:app:App",
   persistentAuth: "hybrid:secrets:PersistentAuth",
   vault: "hybrid:secrets:Vault",
@@ -21,6 +22,7 @@ export const resourceType = {
   sshKey: "hcloud:index/sshKey:SshKey",
   kubernetesProvider: "pulumi:providers:kubernetes",
   claim: "kubernetes:core/v1:PersistentVolumeClaim",
+  quota: "kubernetes:core/v1:ResourceQuota",
   release: "kubernetes:helm.sh/v3:Release",
   chart: "kubernetes:helm.sh/v4:Chart",
   chartV3: "kubernetes:helm.sh/v3:Chart",

@@ -133,6 +133,15 @@ export interface TenantListener {
   readonly namespaces: readonly string[];
 }
 
+/** What a tenant can claim. */
+export interface TenantVolumes {
+  readonly tenant: string;
+  readonly namespace: string;
+  readonly storageClass: string;
+  readonly count: number;
+  readonly totalGiB: number;
+}
+
 /** A port of the entry that is open to the internet. */
 export interface FeaturePort {
   readonly protocol: "tcp" | "udp";
@@ -187,6 +196,8 @@ export interface Plan {
   readonly keptParts?: Readonly<Record<string, string>>;
   /** With this list, also an empty one, all other listeners refuse the routes of tenants. */
   readonly tenantListeners?: readonly TenantListener[];
+  /** Those at Hetzner become allowances. The claims among `objects` and `releases` get theirs without an entry. */
+  readonly tenantVolumes?: readonly TenantVolumes[];
   /** Each gets a listener of the shared Gateway, with a certificate. */
   readonly hostnames?: readonly string[];
   /** The pods that forward clients from outside the LAN. Applications with `access: home` admit them. */

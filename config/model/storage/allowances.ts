@@ -1,0 +1,178 @@
+import { charts } from "../../../catalog";
+import { sum } from "../../base/sum";
+import { valueAt } from "../../base/values";
+import type { Settings } from "../../sections/settings";
+import type { App } from "../apps/app";
+import { appsIn } from "../apps/resolved";
+import { claimsOfPlan } from "../features/planClaims";
+import type { PlannedFeature } from "../features/plan";
+import { hasVendor } from "../nodes/topology";
+import { hcloudStorageClass } from "./volumeClasses";
+
+/* How many volumes at Hetzner each namespace can claim. The API server enforces it, and the budget prices it. */
+
+/** A number of claims, and the sum of their sizes. */
+export interface Room {
+  readonly count: number;
+  readonly totalGiB: number;
+}
+
+/** What an allowance is for. */
+interface Subject {
+  readonly namespace: string;
+  readonly storageClass: string;
+}
+
+export interface NamespaceRoom extends Room, Subject {}
+
+/** The allowances of one namespace and class add up. */
+export interface Allowance extends NamespaceRoom {
+  readonly source: "application" | "feature" | "tenant" | "stated";
+  /** The name of the application or tenant, the key of the feature, or the key of the entry. */
+  readonly owner: string;
+  /** The claims of an application or a feature, which fill the allowance. */
+  readonly sizesGiB?: readonly number[];
+}
+
+type Stated = Pick<Settings, "hetznerVolumes">;
+type WithClasses = Stated & Pick<Settings, "nodes"> & Partial<Pick<Settings, "helmValues">>;
+
+/** The key of an entry of `hybrid:hetznerVolumes`. */
+export const allowanceKey = ({ namespace, storageClass }: Subject): string =>
+  storageClass === hcloudStorageClass ? namespace : `${namespace}/${storageClass}`;
+
+/** The namespace and the class that such a key names. */
+export function subjectOfKey(key: string): Subject {
+  const [namespace = "", storageClass = hcloudStorageClass] = key.split("/");
+  return { namespace, storageClass };
+}
+
+const statedAllowances = ({ hetznerVolumes = {} }: Stated): readonly Allowance[] =>
+  Object.entries(hetznerVolumes).map(([key, room]) => ({
+    ...subjectOfKey(key),
+    ...room,
+    source: "stated",
+    owner: key,
+  }));
+
+/** The classes of Hetzner's driver that the cluster accepts, in a stable order. None without Hetzner. */
+export function hetznerClassesOf(settings: WithClasses): readonly string[] {
+  if (!hasVendor(settings, "hetzner")) return [];
+  const ofChart = valueAt(settings.helmValues, charts.hcloudCsi.name, "storageClasses");
+  const names = [
+    ...(Array.isArray(ofChart) ? ofChart.map((entry) => valueAt(entry, "name")) : []),
+    ...statedAllowances(settings).map(({ storageClass }) => storageClass),
+  ].filter((name) => typeof name === "string");
+  return [...new Set([hcloudStorageClass, ...names.toSorted()])];
+}
+
+const bySubject = <Item extends Subject>(
+  items: readonly Item[],
+): readonly (readonly [key: string, items: readonly Item[]])[] =>
+  [...new Set(items.map(allowanceKey))].map((key) => [
+    key,
+    items.filter((item) => allowanceKey(item) === key),
+  ]);
+
+/** The sums for each namespace and class. */
+export const totalRooms = (rooms: readonly NamespaceRoom[]): readonly NamespaceRoom[] =>
+  bySubject(rooms).map(([key, parts]) => ({
+    ...subjectOfKey(key),
+    count: sum(parts.map(({ count }) => count)),
+    totalGiB: sum(parts.map(({ totalGiB }) => totalGiB)),
+  }));
+
+/** The sum of the rooms with the namespace and the class of `subject`. */
+const roomFor = (subject: NamespaceRoom, rooms: readonly NamespaceRoom[]): Room =>
+  totalRooms(rooms).find((room) => allowanceKey(room) === allowanceKey(subject)) ?? {
+    count: 0,
+    totalGiB: 0,
+  };
+
+const withoutStated = (allowances: readonly Allowance[]): readonly Allowance[] =>
+  allowances.filter(({ source }) => source !== "stated");
+
+const exactRoom = (sizesGiB: readonly number[]): Room & Pick<Allowance, "sizesGiB"> => ({
+  count: sizesGiB.length,
+  totalGiB: sum(sizesGiB),
+  sizesGiB,
+});
+
+export function appAllowances(app: Pick<App, "name" | "site" | "volumes">): readonly Allowance[] {
+  const sizesGiB = Object.values(app.volumes);
+  if (app.site !== "vps" || sizesGiB.length === 0) return [];
+  const subject = { namespace: app.name, storageClass: hcloudStorageClass };
+  return [{ ...subject, ...exactRoom(sizesGiB), source: "application", owner: app.name }];
+}
+
+function featureAllowances(
+  { key, plan }: PlannedFeature,
+  settings: Settings,
+): readonly Allowance[] {
+  const classes = hetznerClassesOf(settings);
+  const claims = claimsOfPlan(plan, settings.helmValues).filter(({ storageClass }) =>
+    classes.includes(storageClass),
+  );
+  const own = bySubject(claims).map(([subject, parts]): Allowance => ({
+    ...subjectOfKey(subject),
+    ...exactRoom(parts.map(({ sizeGiB }) => sizeGiB)),
+    source: "feature",
+    owner: key,
+  }));
+  const ofTenants = (plan.tenantVolumes ?? []).map(({ tenant, ...room }): Allowance => ({
+    ...room,
+    source: "tenant",
+    owner: tenant,
+  }));
+  return [...own, ...ofTenants.filter(({ storageClass }) => classes.includes(storageClass))];
+}
+
+/** Those of the features, of the tenants, and of `hybrid:hetznerVolumes`. */
+export const platformAllowances = (settings: Settings): readonly Allowance[] =>
+  hasVendor(settings, "hetzner")
+    ? [
+        ...(settings.features ?? []).flatMap((feature) => featureAllowances(feature, settings)),
+        ...statedAllowances(settings),
+      ]
+    : [];
+
+/** All allowances of the settings. The applications of `createApp` are in no settings. */
+export const allowancesOf = (settings: Settings): readonly Allowance[] => [
+  ...appsIn(settings).flatMap(appAllowances),
+  ...platformAllowances(settings),
+];
+
+/**
+ * For each namespace and class whose claims exceed its allowances, the entry of `hybrid:hetznerVolumes` that covers them.
+ *
+ * @param claims all claims of these namespaces, also those of applications and features
+ */
+export const missingRooms = (
+  claims: readonly NamespaceRoom[],
+  allowances: readonly Allowance[],
+): readonly NamespaceRoom[] =>
+  totalRooms(claims).flatMap((used) => {
+    const allowed = roomFor(used, allowances);
+    if (used.count <= allowed.count && used.totalGiB <= allowed.totalGiB) return [];
+    const own = roomFor(used, withoutStated(allowances));
+    const count = Math.max(used.count, allowed.count) - own.count;
+    const totalGiB = Math.ceil(Math.max(used.totalGiB, allowed.totalGiB) - own.totalGiB);
+    return [{ ...used, count, totalGiB }];
+  });
+
+/** The lines that state these allowances, after the line of the key. */
+export function allowanceLines(
+  rooms: readonly NamespaceRoom[],
+  place: "stack file" | "code" = "stack file",
+): readonly string[] {
+  const entries = rooms.map((room) => {
+    const key = allowanceKey(room);
+    // YAML reads `123` as a number, and `true` as a boolean.
+    const plainKey = place === "code" ? /^[a-z][a-z0-9]*$/ : /^(?!(true|false|null)$)[a-z]/;
+    const written = plainKey.test(key) ? key : JSON.stringify(key);
+    return `  ${written}: { count: ${room.count}, totalGiB: ${room.totalGiB} }`;
+  });
+  return place === "code"
+    ? ["hetznerVolumes: {", ...entries.map((entry) => `${entry},`), "},"]
+    : ["hybrid:hetznerVolumes:", ...entries];
+}
