@@ -4,10 +4,8 @@ import type { VpsNodeSettings } from "../../config/sections/settings";
 import { siteLabelKey } from "../../config/base/kubernetes/siteLabel";
 import { resourceHook } from "../run/hooks";
 import type { Machine, MachineOptions } from "./machine";
+import { ignoredOrderLabels, serverOrderLabels } from "./orderLabels";
 import { rejectUnsafeServerUpdate } from "./unsafeUpdates";
-
-/** Label with the order date, which sets the price. Neither previews nor states contain a server's age. */
-const orderedOnLabelKey = "hybrid.cluster/ordered-on";
 
 /** Settings that a VPS gets from its cluster. */
 export interface HetznerMachineArgs {
@@ -98,10 +96,7 @@ export function hetznerMachine(
       // Hetzner accepts both or none.
       deleteProtection: isControlPlane,
       rebuildProtection: isControlPlane,
-      labels: {
-        ...labels,
-        ...(node.orderedOn !== undefined && { [orderedOnLabelKey]: node.orderedOn }),
-      },
+      labels: serverOrderLabels(node).then((ofOrder) => ({ ...labels, ...ofOrder })),
     },
     {
       ...opts,
@@ -119,7 +114,13 @@ export function hetznerMachine(
       deleteBeforeReplace: true,
       // Changes of the first three would replace the server, and lose its disk and its old price.
       // Existing servers do not get the ISO, because an installed node that boots it halts.
-      ignoreChanges: ["image", "userData", "sshKeys", ...(iso === undefined ? [] : ["iso"])],
+      ignoreChanges: [
+        "image",
+        "userData",
+        "sshKeys",
+        ...(iso === undefined ? [] : ["iso"]),
+        ...ignoredOrderLabels(node),
+      ],
     },
   );
   return { resource: server, address: ipv4.address, identity: server.id };

@@ -49,7 +49,7 @@ const vpsNode = z.strictObject({
   orderedOn: day
     .optional()
     .describe(
-      "Date on which the server was ordered or its type last changed. It keeps the price of that date. Default: the newest price.",
+      "Date on which an existing server was ordered or its type last changed. It keeps the price of that date. A server that a deployment creates, replaces or gives another type has the price of that day instead. Default: the newest price.",
     ),
   primaryIpv4: z
     .strictObject({

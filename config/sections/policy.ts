@@ -102,9 +102,12 @@ export const policySchema = z.strictObject({
     ),
 });
 
-/** None if the section has errors, which the program reports. */
+/** Undefined if the section has errors, which the program reports. */
+export const policyIn = (section: unknown): z.output<typeof policySchema> | undefined =>
+  policySchema.safeParse(cleanForm(policySchema, section)).data;
+
 export const statedVolumesIn = (section: unknown): readonly StatedVolumes[] =>
-  policySchema.safeParse(cleanForm(policySchema, section)).data?.volumes ?? [];
+  policyIn(section)?.volumes ?? [];
 
 const withExemptions = z.object({ exemptions: policySchema.shape.exemptions });
 

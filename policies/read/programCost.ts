@@ -3,9 +3,15 @@ import type { Bill } from "../../config/model/cost/bill";
 import { hetznerBillables, type CostItems } from "../../config/model/cost/hetznerBillables";
 import { valueAtPath } from "../../config/base/values";
 import { programVolumes, type ProgramVolumes, volumeCosts } from "./volumes/programVolumes";
+import { type OrderedLoadBalancer, orderedLoadBalancers } from "./orderedLoadBalancers";
 import { currentStack } from "../engine/currentStack";
 import type { Program } from "../engine/rule";
-import { missingPrices, type OwnCosts, ownersBill } from "../../config/model/cost/ownersBill";
+import {
+  missingPrices,
+  outdatedDateNotes,
+  type OwnCosts,
+  ownersBill,
+} from "../../config/model/cost/ownersBill";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { known } from "../engine/unknown";
 
@@ -17,6 +23,9 @@ export interface CostSettings extends OwnCosts {
 export interface ProgramCost {
   readonly bill: Bill;
   readonly volumes: ProgramVolumes;
+  readonly loadBalancers: readonly OrderedLoadBalancer[];
+  /** Advice on settings that no longer have an effect. */
+  readonly notes: readonly string[];
   /** Keys of `serverEuros` for the servers and load balancers without a price. */
   readonly missingPrices: readonly string[];
   /** Items whose cost depends on an unknown value. */
@@ -26,12 +35,14 @@ export interface ProgramCost {
 }
 
 export const costItemsOf = ({
+  opts,
   type,
   name,
   props,
   propertyDependencies,
 }: PolicyResource): CostItems =>
   hetznerBillables({
+    parent: opts.parent,
     type,
     name,
     read: (...path) => known(() => valueAtPath(props, path)),
@@ -48,10 +59,13 @@ export function programCost(
 ): ProgramCost {
   // The order of registration varies.
   const inOrder = resources.toSorted((first, second) => first.name.localeCompare(second.name));
-  const readings = [...inOrder.map(costItemsOf), ...volumeCosts(volumes)];
+  const loadBalancers = orderedLoadBalancers(inputs);
+  const readings = [...inOrder.map(costItemsOf), ...loadBalancers, ...volumeCosts(volumes)];
   const billables = readings.flatMap((reading) => reading.billables);
   return {
     volumes,
+    loadBalancers,
+    notes: outdatedDateNotes(billables),
     bill: ownersBill(billables, own),
     missingPrices: missingPrices(billables, own),
     unknown: readings.flatMap(({ unknown, isNeverPriced }) => (isNeverPriced ? [] : unknown)),

@@ -507,7 +507,7 @@ describe("the boot image of a VPS", () => {
     });
     const { inputs, opts } = await image(stack);
     expect(inputs["iso"]).toBe(iso);
-    expect(opts.ignoreChanges).toEqual(ignored);
+    expect(opts.ignoreChanges).toEqual([...ignored, 'labels["hybrid.cluster/created-on"]']);
     const messages = warn.mock.calls.map(([message]) => message);
     expect(messages.filter((message) => !message.includes("the program creates no"))).toEqual(
       attached ? [expect.stringContaining("hybrid:sites.vps.image.attached false")] : [],

@@ -89,7 +89,12 @@ describe("a node on a VPS", () => {
 
   it("is not replaced by a change of image, user data or SSH keys", async () => {
     const { opts } = only(await onVps(vpsNode()), serverType);
-    expect(opts.ignoreChanges).toEqual(["image", "userData", "sshKeys"]);
+    expect(opts.ignoreChanges).toEqual([
+      "image",
+      "userData",
+      "sshKeys",
+      'labels["hybrid.cluster/created-on"]',
+    ]);
   });
 
   it.each([

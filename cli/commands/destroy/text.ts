@@ -2,10 +2,10 @@ import { shareName } from "../../../config/model/storage/machineShares";
 import { machineSharesOf } from "../../../config/model/apps/shares";
 import { createBill, totalEuros } from "../../../config/model/cost/bill";
 import type { Billable } from "../../../config/model/cost/billable";
-import { orderedOnLabel } from "../../../config/model/cost/hetznerBillables";
-import { textAt } from "../../../config/base/json";
+import { textAt, valueAt } from "../../../config/base/json";
 import { hetznerPrices } from "../../../config/model/cost/hetznerPrices";
-import { serverPrice } from "../../../config/model/cost/lookup";
+import { type OwnCosts, ownCostsOf, serverEuros } from "../../../config/model/cost/ownersBill";
+import { orderDates } from "../../../config/model/cost/serverOrder";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import type { Settings } from "../../../config/sections/settings";
 import { ageRows, type StoredData, unreadableBuckets } from "../../backups/data/stored";
@@ -41,12 +41,18 @@ function priceOf(billable: Billable): string {
   return lines.length === 0 ? "" : monthly(totalEuros(lines));
 }
 
-function serverDetails(server: Resource): string {
+function serverDetails(server: Resource, own: OwnCosts): string {
   const inputs = inputsOf(server);
-  const order = { serverType: textAt(inputs, "serverType"), location: textAt(inputs, "location") };
-  const orderedOn = textAt(inputs, "labels", orderedOnLabel) || undefined;
-  const [held, today] = [{ ...order, orderedOn }, order].map(
-    (priced) => serverPrice(hetznerPrices, priced)?.euros,
+  const order = {
+    kind: "server",
+    name: resourceNameOf(server),
+    serverType: textAt(inputs, "serverType"),
+    location: textAt(inputs, "location"),
+    hasBackups: false,
+  } as const;
+  const [held, today] = serverEuros(
+    [{ ...order, ...orderDates(valueAt(inputs, "labels")) }, order],
+    own,
   );
   const prices =
     held && today && held < today
@@ -70,19 +76,23 @@ const kindOf = ({ type }: Resource): string =>
     .replaceAll(/(?<=[a-z])(?=[A-Z])/g, " ")
     .toLowerCase();
 
-const machineRows: Readonly<Record<string, (resource: Resource) => Row>> = {
-  [resourceType.server]: (server) => ["server", resourceNameOf(server), serverDetails(server)],
+const machineRows: Readonly<Record<string, (resource: Resource, own: OwnCosts) => Row>> = {
+  [resourceType.server]: (server, own) => [
+    "server",
+    resourceNameOf(server),
+    serverDetails(server, own),
+  ],
   [resourceType.homeVm]: (vm) => ["VM", resourceNameOf(vm), `ID ${vm.id ?? ""}, with its disks`],
   [resourceType.primaryIp]: (address) => ["address", textAt(outputsOf(address), "ipAddress"), ""],
 };
 
-function deletedRows({ deleted, volumes, disks }: DestroyPlan): readonly Row[] {
+function deletedRows({ deleted, volumes, disks }: DestroyPlan, own: OwnCosts): readonly Row[] {
   const real = deleted.filter(isReal);
   const others = real.filter(({ type }) => machineRows[type] === undefined);
   const kinds = [...new Set(others.filter(isOfProgram).map(kindOf))];
   return [
     ...Object.entries(machineRows).flatMap(([type, rowOf]) =>
-      real.filter((resource) => resource.type === type).map(rowOf),
+      real.filter((resource) => resource.type === type).map((resource) => rowOf(resource, own)),
     ),
     ...volumes.map(({ claim, size }) => ["volume", claim, `${size} GB at Hetzner`]),
     ...disks.map(({ claim, size, datastore, host, isShared }) => [
@@ -186,7 +196,7 @@ export function destructionText(
         name,
         "is reset: its machine config, etcd and local-path",
       ]),
-      ...deletedRows(plan),
+      ...deletedRows(plan, ownCostsOf(settings.policy)),
     ]),
     ...section("This is kept", [
       ...machines.map(({ name }) => ["volumes", `those of applications on the disks of ${name}`]),

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { totalEuros } from "../../../config/model/cost/bill";
+import type { StateResource } from "../../../config/base/pulumi/state";
 import { sum } from "../../../config/base/sum";
 import type { Settings } from "../../../config/sections/settings";
 import { timeText } from "../../backups/data/text";
@@ -16,12 +17,17 @@ import { script } from "./script";
 import { style } from "./style";
 import { tables } from "./tables";
 
-/** @param cluster without it, the nodes of the pods are estimated */
+/**
+ * @param cluster without it, the nodes of the pods are estimated
+ * @param resources of the state, which has the order dates of the servers
+ */
 export function clusterMap(
   settings: Settings,
   cluster?: ClusterObjects,
   notes: readonly string[] = [],
+  resources?: readonly StateResource[],
 ): ClusterMap {
+  const deployed = { resources, volumes: cluster?.volumes };
   const others = (cluster?.nodes ?? [])
     .map(nameOf)
     .filter((name) => !settings.nodes.some((node) => node.name === name));
@@ -30,8 +36,8 @@ export function clusterMap(
   return {
     settings: { ...settings, cluster: { ...settings.cluster, talosVersion } },
     ...(cluster ? livePlacement(settings, cluster) : plannedPlacement(settings)),
-    bill: billOf(settings, cluster?.volumes),
-    eurosIfNew: eurosIfNew(settings, cluster?.volumes),
+    bill: billOf(settings, deployed),
+    eurosIfNew: eurosIfNew(settings, deployed),
     readAt: cluster && new Date(),
     notes: [
       ...notes,

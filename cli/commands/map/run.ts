@@ -8,7 +8,6 @@ import type { Invocation } from "../../stack/command";
 import type { StackContext } from "../../stack/context";
 import { mayBeDeployed } from "../../stack/selectStack";
 import { namedVersions } from "../../stack/state/clusterVersions";
-import type { ClusterObjects } from "./livePlacement";
 import type { ClusterMap } from "./model";
 import { clusterMap, mapPage } from "./page";
 import { readCluster } from "./readCluster";
@@ -19,11 +18,15 @@ interface Options {
   readonly kubeconfig: string | undefined;
 }
 
-/** @returns undefined before the first deployment @throws Error if the state or the cluster cannot be read */
-async function deployedObjects(context: StackContext): Promise<ClusterObjects | undefined> {
+/** @throws Error if the state or the cluster cannot be read */
+async function deployedMap(context: StackContext): Promise<ClusterMap> {
   await context.prepare({ tools: ["pulumi"], passphrase: "optional" });
-  if ((await context.state.decrypted()).deployment.resources.length === 0) return undefined;
-  return readCluster((await context.administrator()).cluster.impatient);
+  const { resources } = (await context.state.decrypted()).deployment;
+  const cluster =
+    resources.length === 0
+      ? undefined
+      : await readCluster((await context.administrator()).cluster.impatient);
+  return clusterMap(context.settings, cluster, [], resources);
 }
 
 /** For a stack that may be deployed, but was not read. */
@@ -44,7 +47,7 @@ async function mapOf(context: Invocation<Options>): Promise<ClusterMap> {
   if (options.offline) return clusterMap(settings, undefined, versionNotes(context));
   terminal.note("reading the cluster; --offline skips it …");
   try {
-    return clusterMap(settings, await deployedObjects(context));
+    return await deployedMap(context);
   } catch (error) {
     context.interruption.throwIfAborted();
     terminal.warn(`the map shows only the stack file: ${messageOf(error)}`);

@@ -18,6 +18,7 @@ import {
   refuseSecretsInClear,
 } from "../../../simulation/engine/dummyStack";
 import { makeStack } from "../../../simulation/engine/makeStack";
+import { offlinePreviewVariable } from "../../../config/base/pulumi/simulatedRun";
 import { offlineEnvironment } from "../../../simulation/engine/offlineEnvironment";
 import { installPlugins } from "../../../simulation/plugins/install";
 import { Store } from "../../../simulation/store";
@@ -210,7 +211,10 @@ export async function offlinePreview(
   const world = new Store(installPlugins(directories));
   provideSnapshot(world, text);
   world.close();
-  const env = offlineEnvironment(root, directories, process.env);
+  const env = {
+    ...offlineEnvironment(root, directories, process.env),
+    [offlinePreviewVariable]: "true",
+  };
 
   const configFile = path.join(work, `${stack}.config.yaml`);
   const stackFile = await makeStack({

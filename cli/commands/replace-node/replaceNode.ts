@@ -159,7 +159,7 @@ export async function replaceNode(
   context.progress.say(`${node.name} is replaced and ready.`);
   if (node.site === "vps" && node.orderedOn !== undefined) {
     context.progress.say(
-      `Remove its 'orderedOn' from Pulumi.${context.stack}.yaml: the new server has today's price.`,
+      `Remove its 'orderedOn' from Pulumi.${context.stack}.yaml: the new server has today's price, but the offline preview would use that date.`,
     );
   }
   if (options.deleteData) {

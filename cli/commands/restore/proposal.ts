@@ -1,5 +1,7 @@
 import { withKeptVersions } from "../../../config/deployed/apps/keptVersions";
 import { authorityOf } from "../../../config/base/kubernetes/clusterIssuer";
+import type { StateResource } from "../../../config/base/pulumi/state";
+import { nameOf } from "../../../config/deployed/state/nodes";
 import { totalEuros } from "../../../config/model/cost/bill";
 import type { Change } from "../../../config/problems/fix";
 import { locationOf } from "../../../config/model/nodes/labels";
@@ -28,12 +30,14 @@ export interface Proposal {
   readonly edits: StackEdits;
   /** The nodes that get a new machine. */
   readonly created: readonly string[];
+  /** Of the state before the loss. */
+  readonly resources: readonly StateResource[];
   readonly notes: readonly string[];
   /** The result of `pendingEditsOf`. */
   readonly pending: readonly string[];
 }
 
-/** A new server has today's price. */
+/** A new server has today's price. The offline preview would still use the old date. */
 export const endedPrices = ({ nodes }: Settings, created: readonly string[]): readonly Change[] =>
   nodes.flatMap((node, index) =>
     node.site === "vps" && node.orderedOn !== undefined && created.includes(node.name)
@@ -45,11 +49,10 @@ const certificateLimit =
   "The certificates are requested again. Let's Encrypt issues 5 a week for the same host names.\n" +
   "For repeated rehearsals, set hybrid:certificates.environment to staging.";
 
-function costLine(settings: Settings, created: readonly string[]): string {
-  const nodes = settings.nodes.map((node) =>
-    created.includes(node.name) ? { ...node, orderedOn: undefined } : node,
-  );
-  const [former, bill] = [billOf(settings), billOf(settings, undefined, nodes)];
+function costLine(settings: Settings, { created, resources }: Proposal): string {
+  const surviving = resources.filter(({ urn }) => !created.includes(nameOf(urn)));
+  const former = billOf(settings, { resources });
+  const bill = billOf(settings, { resources: surviving });
   const [before, after] = [former, bill].map(({ lines }) => totalEuros(lines).toFixed(2));
   const unpriced = bill.unpriced.length > 0 ? ", without the servers whose price is unknown" : "";
   return `Cost: ${after} EUR a month, net${unpriced}${before === after || former.unpriced.length > 0 ? "" : `; ${before} with the prices that the lost servers held`}`;
@@ -57,9 +60,10 @@ function costLine(settings: Settings, created: readonly string[]): string {
 
 export function proposalText(
   { stack, settings }: Pick<RestoreRun, "stack" | "settings">,
-  { journal, edits, created, notes, pending }: Proposal,
+  proposal: Proposal,
   outlook: Outlook = { silent: [], held: [], paragraphs: [] },
 ): string {
+  const { journal, edits, created, notes, pending } = proposal;
   const { nodes, sites } = settings;
   const rows = nodes.map((node) => {
     const silent = outlook.silent.find((survivor) => survivor.node.name === node.name);
@@ -99,7 +103,7 @@ export function proposalText(
         ? "No server or VM is deleted, and a machine keeps the volumes that it still has."
         : "No server, VM or disk is deleted.",
       ...(needsSnapshot(settings) ? [snapshot] : []),
-      costLine(settings, created),
+      costLine(settings, proposal),
       "",
     ].join("\n"),
   ].join("\n\n");

@@ -114,7 +114,7 @@ export function refusedEdits(
   const byUrn = surviving.map(
     (resource) => [resource.urn, { type: resource.type, outputs: outputsOf(resource) }] as const,
   );
-  return fixedSettingProblems(settings, deployedStackOf(Object.fromEntries(byUrn)))
-    .filter(({ path }) => !path.endsWith(".orderedOn"))
-    .map(({ path, message, fix }) => `hybrid:${path}: ${message}. Fix: ${fix}`);
+  return fixedSettingProblems(settings, deployedStackOf(Object.fromEntries(byUrn))).map(
+    ({ path, message, fix }) => `hybrid:${path}: ${message}. Fix: ${fix}`,
+  );
 }

@@ -277,6 +277,7 @@ async function propose(
       ...(isNewCluster ? assumptionNotes(views.machines, storage.claims, lostClaims) : []),
       ...(isNewCluster && !isSettled ? [unboundNote] : []),
     ],
+    resources,
     pending: pendingEditsOf(run.settings, resources, recovery),
   };
 }

@@ -1,12 +1,19 @@
 import { appsIn } from "../../../config/model/apps/resolved";
 import { type Bill, totalEuros } from "../../../config/model/cost/bill";
 import type { Billable } from "../../../config/model/cost/billable";
-import { ownersBill } from "../../../config/model/cost/ownersBill";
+import { ownCostsOf, ownersBill } from "../../../config/model/cost/ownersBill";
+import {
+  deployedOrderLabels,
+  deployedServer,
+  orderDates,
+  statedOrderLabels,
+} from "../../../config/model/cost/serverOrder";
+import { today } from "../../../config/problems/exemption";
 import { volumeGb } from "../../../config/model/cost/quantity";
 import { hetznerStorageClasses } from "../../../config/model/cost/storageClasses";
 import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { StateResource } from "../../../config/base/pulumi/state";
 import type { Settings } from "../../../config/sections/settings";
-import { valueAt } from "../../../config/base/values";
 import { claimsOf } from "./claims";
 
 const volume = (name: string, sizeGb = 0): Billable => ({
@@ -37,39 +44,37 @@ const liveVolumes = (volumes: readonly PersistentVolume[]): readonly Billable[] 
       return volume(owner, volumeGb(spec?.capacity?.["storage"] ?? ""));
     });
 
-/** The monthly cost of servers, addresses and volumes. @param volumes the PersistentVolumes of the cluster */
-export function billOf(
-  settings: Settings,
-  volumes?: readonly PersistentVolume[],
-  nodes = settings.nodes,
-): Bill {
-  const servers = nodes.flatMap((node): Billable[] => {
+/** What a command knows of the deployed stack. */
+export interface Deployed {
+  /** The resources of the state. A server that they lack is a new order. Without them, `orderedOn` counts. */
+  readonly resources?: readonly StateResource[] | undefined;
+  /** The PersistentVolumes of the cluster. */
+  readonly volumes?: readonly PersistentVolume[] | undefined;
+}
+
+/** The monthly cost of servers, addresses and volumes. */
+export function billOf(settings: Settings, { resources, volumes }: Deployed = {}): Bill {
+  const servers = settings.nodes.flatMap((node): Billable[] => {
     if (node.site !== "vps") return [];
-    const { name, serverType, orderedOn, backups, location = settings.sites.vps.location } = node;
+    const { name, serverType, backups, location = settings.sites.vps.location } = node;
+    const labels = resources
+      ? deployedOrderLabels(node, deployedServer(resources, name), today())
+      : statedOrderLabels(node);
     return [
-      { kind: "server", name, serverType, location, orderedOn, hasBackups: backups },
+      { kind: "server", name, serverType, location, ...orderDates(labels), hasBackups: backups },
       { kind: "primaryIpv4", name: `of ${name}` },
     ];
   });
-  const rule = settings.policy?.rules["monthly-cost-is-within-budget"];
-  const amount = (key: string): number => Number(valueAt(rule, key) ?? 0) || 0;
-  const prices = valueAt(rule, "serverEuros") as Readonly<Record<string, number>> | undefined;
-  return ownersBill([...servers, ...(volumes ? liveVolumes(volumes) : plannedVolumes(settings))], {
-    homeEuros: amount("homeEuros"),
-    trafficTb: amount("trafficTb"),
-    serverEuros: settings.policy?.serverEuros ?? prices ?? {},
-  });
+  return ownersBill(
+    [...servers, ...(volumes ? liveVolumes(volumes) : plannedVolumes(settings))],
+    ownCostsOf(settings.policy),
+  );
 }
 
 /** The monthly total if all servers were ordered today; undefined if no server holds another price. */
-export function eurosIfNew(
-  settings: Settings,
-  volumes?: readonly PersistentVolume[],
-): number | undefined {
-  const nodes = settings.nodes.map((node) =>
-    node.site === "vps" ? { ...node, orderedOn: undefined } : node,
-  );
-  const [held, today] = [billOf(settings, volumes), billOf(settings, volumes, nodes)];
-  const total = totalEuros(today.lines);
-  return today.unpriced.length > 0 || total === totalEuros(held.lines) ? undefined : total;
+export function eurosIfNew(settings: Settings, deployed: Deployed = {}): number | undefined {
+  const held = billOf(settings, deployed);
+  const renewed = billOf(settings, { ...deployed, resources: [] });
+  const total = totalEuros(renewed.lines);
+  return renewed.unpriced.length > 0 || total === totalEuros(held.lines) ? undefined : total;
 }

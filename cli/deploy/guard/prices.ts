@@ -1,16 +1,24 @@
-import { createBill, type Bill, totalEuros } from "../../../config/model/cost/bill";
+import { type Bill, totalEuros } from "../../../config/model/cost/bill";
 import {
   hetznerBillables,
   type HetznerResource,
-  orderedOnLabel,
 } from "../../../config/model/cost/hetznerBillables";
 import { hetznerPrices } from "../../../config/model/cost/hetznerPrices";
-import { priceAgeDays, serverPrice, maximumPriceAgeDays } from "../../../config/model/cost/lookup";
+import { priceAgeDays, maximumPriceAgeDays } from "../../../config/model/cost/lookup";
+import {
+  outdatedDateNotes,
+  type OwnCosts,
+  ownCostsOf,
+  ownersBill,
+  serverEuros,
+} from "../../../config/model/cost/ownersBill";
+import { orderDates } from "../../../config/model/cost/serverOrder";
+import { orderedLoadBalancers } from "../../../policies/read/orderedLoadBalancers";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { valueAtPath } from "../../../config/base/values";
 import { unknownValue } from "../../../config/base/pulumi/engineValues";
-import type { Plan, PlannedResource, ResourceState } from "./plan";
-import { requestedVolumes } from "./volumeClaims";
+import { isReplacedOrDeleted, type Plan, type PlannedResource, type ResourceState } from "./plan";
+import { readableResources, requestedVolumes } from "./volumeClaims";
 
 const addressOf = (state: ResourceState | undefined): unknown =>
   valueAtPath(state?.inputs, ["publicNets", 0, "ipv4"]);
@@ -23,6 +31,7 @@ function hetznerResource(
   const keepsAddress = addressOf(state) !== undefined && addressOf(state) === addressOf(after);
   const sources = (keepsAddress ? after : state)?.propertyDependencies["publicNets"] ?? [];
   return {
+    parent: state.parent,
     type,
     name,
     read: (...path) => {
@@ -33,69 +42,51 @@ function hetznerResource(
   };
 }
 
-/** The day of a server's order: its label, or the day on which it was added to the state. */
-function orderedOn({ inputs, created }: ResourceState): string | undefined {
-  const label = valueAtPath(inputs, ["labels", orderedOnLabel]);
-  return typeof label === "string" && label !== unknownValue ? label : created;
+const ownCostsIn = (plan: Plan): OwnCosts => plan.ownCosts ?? ownCostsOf(undefined);
+
+interface PlannedBill extends Bill {
+  readonly unknown: readonly string[];
+  readonly notes: readonly string[];
 }
 
-/** Whether a server gets the current price: it is created, replaced, or its type changes. */
-const isNewOrder = ({ action, isImported, changed }: PlannedResource): boolean =>
-  (action === "create" && !isImported) ||
-  action === "replace" ||
-  (action === "update" && changed.includes("serverType"));
-
-/** Servers that the plan orders although their `orderedOn` is set. */
-export const outdatedOrderDates = ({ resources }: Plan): readonly string[] =>
-  resources
-    .filter((resource) => resource.type === resourceType.server && isNewOrder(resource))
-    .filter(({ after }) => valueAtPath(after?.inputs, ["labels", orderedOnLabel]) !== undefined)
-    .map(({ name }) => name);
-
-function billOf(
-  plan: Plan,
-  moment: "before" | "after",
-  today: string,
-): Bill & { unknown: string[] } {
-  const readings = plan.resources.flatMap((resource) => {
-    const state = resource[moment];
-    if (state === undefined) return [];
-    const { billables, unknown } = hetznerBillables(hetznerResource(resource, state));
-    const day =
-      moment === "after" && isNewOrder(resource) ? today : orderedOn(resource.before ?? state);
-    const dated = billables.map((billable) =>
-      billable.kind === "server" ? { ...billable, orderedOn: day } : billable,
-    );
-    return { unknown, billables: dated };
-  });
-  const all = [...readings, ...requestedVolumes(plan, moment)];
+function billOf(plan: Plan, moment: "before" | "after"): PlannedBill {
+  const readings = [
+    ...plan.resources.flatMap((resource) => {
+      const state = resource[moment];
+      return state === undefined ? [] : hetznerBillables(hetznerResource(resource, state));
+    }),
+    ...orderedLoadBalancers(readableResources(plan, moment)),
+    ...requestedVolumes(plan, moment),
+  ];
+  const billables = readings.flatMap((reading) => reading.billables);
   return {
-    ...createBill(
-      all.flatMap(({ billables }) => billables),
-      hetznerPrices,
-    ),
-    unknown: all.flatMap(({ unknown }) => [...unknown]),
+    ...ownersBill(billables, ownCostsIn(plan)),
+    unknown: readings.flatMap(({ unknown }) => unknown),
+    notes: outdatedDateNotes(billables),
   };
 }
 
-/** Monthly net cost in euros, including the volumes that the plan requests from Kubernetes. */
+/** Monthly net cost in euros, including the volumes and load balancers that the plan requests from Kubernetes. */
 export interface PlanCost {
   readonly before: number;
   readonly after: number;
   /** Resources whose price or size is unknown before or after the plan. */
   readonly missing: readonly string[];
+  /** Advice on settings that have no effect after the plan. */
+  readonly notes: readonly string[];
   /** Date and age of the price table if it is outdated. */
   readonly staleness?: string;
 }
 
-/** @param today ISO 8601; new orders get the price of this day */
+/** @param today ISO 8601 */
 export function planCost(plan: Plan, today: string): PlanCost {
-  const [before, after] = [billOf(plan, "before", today), billOf(plan, "after", today)];
+  const [before, after] = [billOf(plan, "before"), billOf(plan, "after")];
   const days = priceAgeDays(hetznerPrices, today);
   return {
     ...(days > maximumPriceAgeDays && { staleness: `of ${hetznerPrices.asOf}, ${days} days old` }),
     before: totalEuros(before.lines),
     after: totalEuros(after.lines),
+    notes: after.notes,
     missing: [
       ...new Set([...before.unpriced, ...before.unknown, ...after.unpriced, ...after.unknown]),
     ],
@@ -115,24 +106,29 @@ interface PriceLoss {
  */
 export function priceLoss(
   resource: PlannedResource,
+  plan: Plan,
   today: string,
 ): PriceLoss | "unknown" | undefined {
-  const { type, before, after, action } = resource;
-  if (type !== resourceType.server || before === undefined || action === "create") return undefined;
-  if (!isNewOrder(resource) && action !== "delete") return undefined;
-  const monthly = (state: ResourceState, day: string | undefined): number | undefined => {
-    const order = {
-      serverType: String(state.inputs["serverType"]),
-      location: String(state.inputs["location"]),
-    };
-    const price = serverPrice(hetznerPrices, { ...order, orderedOn: day })?.euros;
-    const share = state.inputs["backups"] === true ? hetznerPrices.backups.shareOfServer : 0;
-    return price === undefined ? undefined : price * (1 + share);
-  };
-  const held = monthly(before, orderedOn(before));
-  const sameToday = monthly(before, today);
+  const { type, name, before, after, action, changed } = resource;
+  if (type !== resourceType.server || before === undefined) return undefined;
+  const isResized = action === "update" && changed.includes("serverType");
+  if (!isResized && !isReplacedOrDeleted(resource)) return undefined;
+  const orderedToday = ({ inputs }: ResourceState) =>
+    ({
+      kind: "server",
+      name,
+      serverType: String(inputs["serverType"]),
+      location: String(inputs["location"]),
+      orderedOn: today,
+      hasBackups: inputs["backups"] === true,
+    }) as const;
+  // A server without a date can still hold a price. It is at least as old as its entry in the state.
+  const { orderedOn = before.created } = orderDates(before.inputs["labels"]);
+  const [held, sameToday, renewed] = serverEuros(
+    [{ ...orderedToday(before), orderedOn }, orderedToday(before), orderedToday(after ?? before)],
+    ownCostsIn(plan),
+  );
   if (held === undefined || sameToday === undefined) return "unknown";
   if (held >= sameToday) return undefined;
-  const renewed = monthly(after ?? before, today);
   return renewed === undefined ? "unknown" : { heldEuros: held, newEuros: renewed };
 }

@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { stackSchemaOf } from "../../../config/sections/stackSchema";
-import { statedVolumesIn } from "../../../config/sections/policy";
+import { ownCostsOf } from "../../../config/model/cost/ownersBill";
+import { policyIn, statedVolumesIn } from "../../../config/sections/policy";
 import { parseSection } from "../../../config/file/stackText";
 import { isRecord } from "../../../config/base/values";
 import { features } from "../../../features";
@@ -224,6 +225,7 @@ export function readPlan(text: string): Plan {
     stack: first?.urn.split("::")[0]?.replace("urn:pulumi:", "") ?? "",
     resources: [...byUrn.values()].map(plannedResource),
     statedVolumes: statedVolumesIn(parseSection(data.config["hybrid:policy"])),
+    ownCosts: ownCostsOf(policyIn(parseSection(data.config["hybrid:policy"]))),
     warnings: (data.diagnostics ?? [])
       .filter(({ severity }) => severity === "warning")
       .map(({ message = "" }) => message.replace(/^warning: /, "").trim())

@@ -4,7 +4,7 @@ import type { Outage } from "./outages";
 import type { GuardVerdict } from "./overrides";
 import { isRefused } from "./overrides";
 import type { Action, Plan } from "./plan";
-import { outdatedOrderDates, type PlanCost } from "./prices";
+import type { PlanCost } from "./prices";
 import { changedEntries, type ClusterOutages } from "./violations";
 
 interface SummaryInput {
@@ -56,7 +56,7 @@ export function costChange({ before, after, missing }: PlanCost): string {
   );
 }
 
-function costLines(plan: Plan, cost: PlanCost): readonly string[] {
+function costLines(cost: PlanCost): readonly string[] {
   const { staleness, missing } = cost;
   return [
     costChange(cost),
@@ -64,10 +64,7 @@ function costLines(plan: Plan, cost: PlanCost): readonly string[] {
       ? []
       : [`\nThe price table is outdated: ${staleness}. Take the newest release of hybrid.`]),
     ...missing.map((item) => `\nNot included in the cost: ${item}.`),
-    ...outdatedOrderDates(plan).map(
-      (name) =>
-        `\nThis plan orders ${code(name)}. Its \`orderedOn\` is then outdated: remove it from the stack file after the deployment.`,
-    ),
+    ...cost.notes.map((note) => `\n${note}.`),
   ];
 }
 
@@ -165,7 +162,7 @@ export function summary({ plan, verdict, cost, clusters, today }: SummaryInput):
     "",
     ...countTable(plan),
     "",
-    ...costLines(plan, cost),
+    ...costLines(cost),
     ...section(
       "Versions",
       versionLines(versionChanges(plan.resources)).map((line) => `- ${code(line)}`),

@@ -150,7 +150,7 @@ const fixedSettings = ({ resources }: Plan): readonly Violation[] =>
 
 function priceLosses(plan: Plan, today: string): readonly Violation[] {
   return plan.resources.flatMap((resource): readonly Violation[] => {
-    const loss = priceLoss(resource, today);
+    const loss = priceLoss(resource, plan, today);
     if (loss === undefined) return [];
     if (loss === "unknown") {
       const message =

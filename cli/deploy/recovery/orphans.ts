@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { PulumiCli } from "../../../config/base/pulumi/cli";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import type { ExportedState } from "../../../config/base/pulumi/state";
 import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
 import {
@@ -219,9 +220,12 @@ class OrphanImport {
     const current = await this.pulumi.state();
     const resources = current.deployment.resources.map((resource) => {
       const candidate = imported.find(({ urn }) => urn === resource.urn);
-      return candidate
-        ? { ...resource, inputs: { ...resource.inputs, ...candidate.inputs } }
-        : resource;
+      if (candidate === undefined) return resource;
+      // The program has planned a new server, with today as the day of its order.
+      const read = resource.type === resourceType.server && {
+        labels: resource.outputs?.["labels"],
+      };
+      return { ...resource, inputs: { ...resource.inputs, ...candidate.inputs, ...read } };
     });
     const state = withResources(current, resources);
     await this.pulumi.importState(state);

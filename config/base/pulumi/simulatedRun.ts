@@ -7,3 +7,8 @@ export const isSimulated = (): boolean => process.env[simulatedVariable] !== und
 /** Whether the program may connect to a URL. Simulated nodes exist only on loopback addresses. */
 export const mayConnectTo = (url: string): boolean =>
   !isSimulated() || new URL(url).hostname.startsWith("127.");
+
+/** Environment variable of the offline preview. Its state is empty, whatever the real stack has. */
+export const offlinePreviewVariable = "HYBRID_OFFLINE_PREVIEW";
+
+export const isOfflinePreview = (): boolean => process.env[offlinePreviewVariable] !== undefined;

@@ -151,8 +151,8 @@ export function deployedStackOf(
   };
   // A run with `--target` writes the whole output, but changes only some servers.
   for (const server of nodes.filter((node) => node.site === "vps")) {
-    for (const key of ["location", "serverType", "orderedOn"] as const) {
-      fixedSettings[`nodes.${server.name}.${key}`] = server[key] ?? "";
+    for (const key of ["location", "serverType"] as const) {
+      fixedSettings[`nodes.${server.name}.${key}`] = server[key];
     }
   }
   // After a failed growth from one Vault pod to three, the output can be ahead of the release, or behind it.

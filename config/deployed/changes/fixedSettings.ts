@@ -1,11 +1,9 @@
 import { proxmoxOf } from "../../sections/absentKeys";
 import { changeRules, isAppliedByReplacement, type RefusedKey } from "../../sections/changeRules";
 import { fixedFeatureProblems, fixedFeatureSettings } from "../state/features";
-import { removalFix, settingFix } from "../../problems/fix";
+import { settingFix } from "../../problems/fix";
 import { valueAt } from "../../base/json";
 import { locationOf } from "../../model/nodes/labels";
-import { hetznerPrices } from "../../model/cost/hetznerPrices";
-import { serverPrice } from "../../model/cost/lookup";
 import { formatValue, type Problem } from "../../problems/problem";
 import { resourceType } from "../../base/pulumi/resourceTypes";
 import type { Settings } from "../../sections/settings";
@@ -144,34 +142,12 @@ export function fixedSettingsOf(settings: Settings): FixedSettings {
     ],
     ...nodes
       .filter((node) => node.site === "vps")
-      .flatMap(({ name, serverType, orderedOn }) => [
-        [`nodes.${name}.serverType`, serverType] as const,
-        [`nodes.${name}.orderedOn`, orderedOn] as const,
-      ]),
+      .map(({ name, serverType }) => [`nodes.${name}.serverType`, serverType] as const),
     ...Object.entries(fixedFeatureSettings(settings.features)),
   ];
   return Object.fromEntries(
     entries.flatMap(([key, value]) => (value === undefined ? [] : [[key, value]])),
   );
-}
-
-/** A change of the type ends the held price. With the old date, the budget would use a price that is too low. */
-function outdatedOrderDates(
-  { nodes, sites }: Settings,
-  deployed: FixedSettings,
-): readonly Problem[] {
-  return nodes.flatMap((node, index) => {
-    if (node.site !== "vps" || node.orderedOn === undefined) return [];
-    const { name, serverType, orderedOn } = node;
-    const oldType = deployed[`nodes.${name}.serverType`];
-    if (oldType === serverType || deployed[`nodes.${name}.orderedOn`] !== orderedOn) return [];
-    const order = { serverType, location: locationOf(node, sites) };
-    const held = serverPrice(hetznerPrices, { ...order, orderedOn });
-    if (held?.euros === serverPrice(hetznerPrices, order)?.euros) return [];
-    const path = `nodes[${index}].orderedOn`;
-    const message = `the change from ${String(oldType)} to ${serverType} ends the price of that day, got ${formatValue(orderedOn)}`;
-    return [{ path, message, ...removalFix(path) }];
-  });
 }
 
 function clusterChanges(
@@ -205,7 +181,6 @@ export function fixedSettingProblems(
     ...(proxmoxOf(settings) ? homeChanges(settings, nodes) : []),
     ...homeClassChanges(settings, deployed.homeClass),
     ...nodeChanges(settings, nodes),
-    ...outdatedOrderDates(settings, fixedSettings),
     ...fixedFeatureProblems(settings, deployed),
   ];
 }
@@ -224,7 +199,6 @@ export function replacementProblems(
     ...nodeChanges(settings, deployed.nodes ?? []).filter(
       ({ key }) => !isAppliedByReplacement(key),
     ),
-    ...outdatedOrderDates(settings, deployed.fixedSettings),
   ].filter(reachesNode);
 }
 

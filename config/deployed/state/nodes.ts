@@ -34,7 +34,6 @@ export interface DeployedServer extends Common {
   readonly location: string;
   /** Size of the disk, which can be smaller than that of the type; 0 if it is unknown. */
   readonly diskGiB: number;
-  readonly orderedOn: string | undefined;
   /** 0 if it is unknown: the import of a server does not read it. */
   readonly primaryIpId: number;
   /** Whether the program has created the primary IP. */
@@ -120,7 +119,6 @@ function serverOf(common: Common, server: JsonObject, ownsPrimaryIp: boolean): D
     serverType: textAt(server, "serverType"),
     location: textAt(server, "location"),
     diskGiB: numberAt(server, "primaryDiskSize"),
-    orderedOn: textAt(server, "labels", "hybrid.cluster/ordered-on") || undefined,
     primaryIpId: numberAt(objectsAt(server, "publicNets")[0], "ipv4"),
     ownsPrimaryIp,
   };

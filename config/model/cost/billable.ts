@@ -7,6 +7,8 @@ export type Billable =
       readonly location: string;
       /** Date of the order, ISO 8601. Default: the newest price. */
       readonly orderedOn?: string | undefined;
+      /** `orderedOn` of its node, if the server was ordered later. */
+      readonly outdatedDate?: string | undefined;
       /** Price that the owner states, without backups. Default: that of the table. */
       readonly monthlyEuros?: number | undefined;
       readonly hasBackups: boolean;

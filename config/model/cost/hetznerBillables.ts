@@ -1,13 +1,17 @@
 import { resourceType } from "../../base/pulumi/resourceTypes";
+import { ownValue } from "../../base/json";
 import type { Billable } from "./billable";
+import { type OrderDates, orderDates, orderLabels } from "./serverOrder";
 
-/** Label with the order date of a server. Its price depends on it, and a preview does not show it. */
-export const orderedOnLabel = "hybrid.cluster/ordered-on";
+/** Stands for a location that the program does not name. It has no price. */
+export const defaultLocation = "the default location";
 
 /** A Hetzner resource of a Pulumi program or plan. */
 export interface HetznerResource {
   readonly type: string;
   readonly name: string;
+  /** URN. */
+  readonly parent: string | undefined;
   /** Reads an input by its path. Returns undefined if the value is unknown during the preview. */
   readonly read: (...path: readonly (string | number)[]) => { readonly value: unknown } | undefined;
   /** Whether its IPv4 address is a separate resource with its own price. */
@@ -47,12 +51,15 @@ const zoneLocations: Readonly<Record<string, string>> = {
   "ap-southeast": "sin",
 };
 
+export const locationOfZone = (networkZone: string): string | undefined =>
+  ownValue(zoneLocations, networkZone);
+
 /** A server can name a datacenter such as `fsn1-dc14` instead, and a load balancer a network zone. */
 function locationOf(read: Read): string | undefined {
   const location = readText(read, "location");
   if (location) return location;
   const [ofDatacenter = ""] = readText(read, "datacenter")?.split("-") ?? [];
-  return ofDatacenter || (zoneLocations[readText(read, "networkZone") ?? ""] ?? location);
+  return ofDatacenter || (locationOfZone(readText(read, "networkZone") ?? "") ?? location);
 }
 
 /** The primary IPv4 of a server, unless it is a separate resource. */
@@ -61,21 +68,29 @@ function serverAddress({ name, read, hasManagedIpv4 }: HetznerResource): readonl
   return [{ kind: "primaryIpv4", name: `of ${name}` }];
 }
 
+/** Undefined while a label is unknown. Only the server of a node has labels that follow its orders. */
+function serverDates({ parent = "", read }: HetznerResource): OrderDates | undefined {
+  if (!parent.includes(`${resourceType.talosNode}::`)) return {};
+  const labels = Object.values(orderLabels).map((key) => [key, readText(read, "labels", key)]);
+  const isKnown = labels.every(([, day]) => day !== undefined);
+  return isKnown ? orderDates(Object.fromEntries(labels)) : undefined;
+}
+
 function server(resource: HetznerResource): CostItems {
   const { name, read } = resource;
   const [serverType, location] = [readText(read, "serverType"), locationOf(read)];
-  const orderedOn = readText(read, "labels", orderedOnLabel);
+  const dates = serverDates(resource);
   const hasBackups = isTrue(read, false, "backups");
   const address = serverAddress(resource);
-  if (serverType === undefined || location === undefined || orderedOn === undefined) {
+  if (serverType === undefined || location === undefined || dates === undefined) {
     return { billables: address, unknown: [`type, location or order date of server ${name}`] };
   }
   const machine: Billable = {
     kind: "server",
     name,
     serverType,
-    location: location === "" ? "the default location" : location,
-    ...(orderedOn !== "" && { orderedOn }),
+    location: location === "" ? defaultLocation : location,
+    ...dates,
     hasBackups,
   };
   const unknown = read("backups") === undefined ? [`backups of server ${name}`] : [];
@@ -106,7 +121,7 @@ function loadBalancer({ name, read }: HetznerResource): CostItems {
     kind: "loadBalancer",
     name,
     type,
-    location: location === "" ? "the default location" : location,
+    location: location === "" ? defaultLocation : location,
   });
 }
 

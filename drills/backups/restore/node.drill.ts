@@ -97,7 +97,7 @@ async function loseNode(estate: Estate, first: Owner): Promise<void> {
     before,
   );
   context.check(
-    "the held price has ended",
+    "the outdated orderedOn is removed",
     readStackFile(second.project, stack).includes("orderedOn:"),
     false,
   );
@@ -147,8 +147,6 @@ export const restoreNode: Declaration = {
         await initStack(estate, owner, { shape: "one-vps", sections: { apps } });
         owner.edit((file) => {
           file.setIn(["config", "hybrid:nodes", 0, "orderedOn"], "2026-01-15");
-          // The table has no price for that day, and the pack refuses a new server without one.
-          file.setIn(["config", "hybrid:policy", "serverEuros"], { "cx33 in fsn1": 6.49 });
         });
         await deployFirst(estate, owner);
       });

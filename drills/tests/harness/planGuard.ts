@@ -5,7 +5,7 @@ import { drillStackFile, type Stage } from "../../grounds/cluster/stage";
 const withType = (stackFile: string, node: string, type: string): string =>
   stackFile.replace(new RegExp(`(name: ${node}[^]*?serverType: )cpx31`), `$1${type}`);
 
-/** The first VPS has the price of an older order. */
+/** The first VPS names an older order. The lab creates it, so it holds no price that a plan could lose. */
 export const stackFileWithOlderOrder = withType(
   drillStackFile(root),
   "lab-vps-cp-0",
@@ -42,7 +42,6 @@ const plans: readonly Plan[] = [
       "several-control-planes lab-vps-cp-1",
       "protected lab-vps-cp-0",
       "protected lab-vps-cp-1",
-      "held-price lab-vps-cp-0",
     ],
   },
 ];

@@ -1,5 +1,5 @@
 import type { ResourceValidationPolicy, StackValidationPolicy } from "@pulumi/policy";
-import { costSummary } from "../../read/costSummary";
+import { costSummary, roundedTotal } from "../../read/costSummary";
 import { budgetOf, defaultCostSettings, takeCostSettings } from "../../engine/costSettings";
 import { type Exempting, exemptionsSchema, isExempt, noteExpired } from "../../engine/exemptions";
 import { programInputs } from "../../engine/program";
@@ -7,7 +7,6 @@ import { priceAgeDays } from "../../../config/model/cost/lookup";
 import { hetznerPrices } from "../../../config/model/cost/hetznerPrices";
 import { programContents } from "../../read/contents/programContents";
 import { isWholeCost, programCost } from "../../read/programCost";
-import { totalEuros } from "../../../config/model/cost/bill";
 import { reportFact } from "../../../config/base/pulumi/runFacts";
 
 const subject = "monthly cost";
@@ -37,10 +36,11 @@ export const monthlyCostIsShown: ResourceValidationPolicy & StackValidationPolic
     const isComplete = isWholeCost(cost);
     const isFree = isComplete && bill.lines.length === 0;
     if (isFree || isExempt(configured.exemptions ?? [], subject)) return;
-    reportFact({ [isComplete ? "monthlyEuros" : "leastEuros"]: totalEuros(bill.lines) });
+    const budget = settings && budgetOf(settings);
+    reportFact({ [isComplete ? "monthlyEuros" : "leastEuros"]: roundedTotal(bill, budget) });
     const summary = costSummary({
       ...cost,
-      budget: settings && budgetOf(settings),
+      budget,
       asOf: hetznerPrices.asOf,
       ageDays: priceAgeDays(hetznerPrices, new Date().toISOString()),
       maximumAgeDays: (settings ?? defaultCostSettings).maximumPriceAgeDays,

@@ -1,16 +1,20 @@
-import type { PolicyResource } from "@pulumi/policy";
+import type { Billable } from "../../../config/model/cost/billable";
 import { missingPrices, type OwnCosts, ownersBill } from "../../../config/model/cost/ownersBill";
 import { moveHome } from "../../read/volumes/attachable";
 import { type Bill, totalEuros } from "../../../config/model/cost/bill";
-import { ofSite, ofStorage, shownEuros, sites } from "../../read/costSummary";
+import {
+  isOverLimit,
+  ofSite,
+  ofStorage,
+  roundedSum,
+  shownEuros,
+  sites,
+} from "../../read/costSummary";
 import { costThresholds, noteCostSettings } from "../../engine/costSettings";
 import { costItemsOf, isWholeCost, type ProgramCost, programCost } from "../../read/programCost";
 import { contentRule } from "../../engine/contentRule";
 import type { Program, Report, Settings } from "../../engine/rule";
 import { unchecked } from "../../engine/unknown";
-
-/** Tolerance for rounding errors. */
-const toleranceEuros = 1e-6;
 
 /** The sums that have a budget. */
 const parts = [
@@ -31,11 +35,22 @@ type Part = (typeof parts)[number];
 type Budgets = Settings<typeof costThresholds>;
 
 const exceeds = (bill: Bill, { eurosOf, budget }: Part, settings: Budgets): boolean =>
-  eurosOf(bill) > settings[budget] + toleranceEuros;
+  isOverLimit(eurosOf(bill), settings[budget]);
+
+/** What orders a server or a load balancer. */
+interface Order {
+  readonly billables: readonly Billable[];
+  readonly urn: string;
+  /** Of a Service. Default: the name of the item. */
+  readonly subject?: string;
+}
+
+const fixOfService =
+  "set its annotations `load-balancer.hetzner.cloud/type` and `load-balancer.hetzner.cloud/location`.";
 
 /** A server or a load balancer without a price is not within the budget. */
-function requirePrice(resource: PolicyResource, own: OwnCosts, report: Report): void {
-  const [item] = costItemsOf(resource).billables;
+function requirePrice({ billables, urn, subject }: Order, own: OwnCosts, report: Report): void {
+  const [item] = billables;
   if (item?.kind !== "server" && item?.kind !== "loadBalancer") return;
   const hasPrice = ownersBill([item], { ...own, trafficTb: 0 }).unpriced.length === 0;
   if (hasPrice) return;
@@ -43,15 +58,16 @@ function requirePrice(resource: PolicyResource, own: OwnCosts, report: Report): 
   const orderedOn = item.kind === "server" ? item.orderedOn?.slice(0, 10) : undefined;
   const asType = key ? ` as ${key}` : "";
   const ordered = orderedOn ? `, ordered on ${orderedOn}` : "";
+  const fixWithoutKey = subject ? fixOfService : "set its `location`.";
   report({
-    subject: `${item.kind === "server" ? "server" : "load balancer"} '${resource.name}'`,
-    actual: `has no price${asType}${ordered}`,
+    subject: subject ?? `${item.kind === "server" ? "server" : "load balancer"} '${item.name}'`,
+    actual: `${subject ? "orders a load balancer that " : ""}has no price${asType}${ordered}`,
     expected: "a price to compare with the budget",
     fix:
       key === undefined
-        ? "set its `location`."
+        ? fixWithoutKey
         : `write its price in hybrid:policy of the stack file: serverEuros: {${key}: <EUR a month, net>}`,
-    urn: resource.urn,
+    urn,
   });
 }
 
@@ -72,7 +88,7 @@ function checkBudgets(
     const isOfStorage = part.budget === "storageBudgetEuros";
     report({
       subject: part.subject,
-      actual: `is ${atLeast}${shownEuros(part.eurosOf(bill))} EUR`,
+      actual: `is ${atLeast}${shownEuros(roundedSum(part.eurosOf(bill), settings[part.budget]))} EUR`,
       expected: `${shownEuros(settings[part.budget])} EUR at most`,
       allowedBy,
       fix: isOfStorage ? `${moveHome(program.inputs)}request smaller or fewer volumes.` : undefined,
@@ -98,8 +114,12 @@ export const monthlyCostIsWithinBudget = contentRule(
   },
   (program, settings, report) => {
     noteCostSettings(settings);
-    for (const resource of program.resources) requirePrice(resource, settings, report);
     const cost = programCost(program, settings);
+    const rented = program.resources.map((resource) => ({
+      ...costItemsOf(resource),
+      urn: resource.urn,
+    }));
+    for (const order of [...rented, ...cost.loadBalancers]) requirePrice(order, settings, report);
     checkBudgets(cost, program, settings, report);
     requireKnownCosts(cost, program, settings);
   },

@@ -1,23 +1,12 @@
 import { eachObject } from "../../read/kubernetesObjects";
+import { loadBalancerPaths } from "../../read/loadBalancerServices";
 import { releaseOf } from "../../read/releases";
 import { type Finding, programRule } from "../../engine/rule";
-import { known, collectUnknowns } from "../../engine/unknown";
-import { isRecord, valueAt } from "../../../config/base/values";
+import { collectUnknowns } from "../../engine/unknown";
+import { valueAt } from "../../../config/base/values";
 
 const controllers =
   /^(?:hcloud-cloud-controller-manager|metallb|kube-vip(?:-cloud-provider)?|tailscale-operator)$/;
-
-/** Paths below a value at which a Service gets the type LoadBalancer. */
-function loadBalancerKeys(value: unknown, path: readonly string[] = []): readonly string[] {
-  if (!isRecord(value)) return [];
-  return Object.keys(value).flatMap((key) => {
-    // An unknown value is an output of a resource, not a Service type.
-    const child = known(() => value[key])?.value;
-    const at = [...path, key];
-    const isType = /^(?:type|serviceType)$/.test(key) && child === "LoadBalancer";
-    return isType ? [at.join(".")] : loadBalancerKeys(child, at);
-  });
-}
 
 /** The namespace to which a pool of Cilium is limited, as that of `gateway.address` is. */
 const namespaceOfPool = (pool: unknown): unknown =>
@@ -44,8 +33,8 @@ export const loadBalancersAreServed = programRule(
         const { urn } = resource;
         if (release !== undefined) {
           if (controllers.test(release.chartName)) served.add(undefined);
-          for (const key of loadBalancerKeys(release.value(""))) {
-            const actual = `values.${key} is LoadBalancer, and nothing serves load balancers here`;
+          for (const path of loadBalancerPaths(release.value(""))) {
+            const actual = `values.${path.join(".")} is LoadBalancer, and nothing serves load balancers here`;
             found.push({
               subject: release.subject,
               actual,

@@ -22,3 +22,19 @@ it.each([
   const { before, after } = planCost(plan, "2026-11-21");
   expect((after - before).toFixed(2)).toBe(difference);
 });
+
+it("uses the prices that the owner states, as the policy pack does", () => {
+  const inputs = { serverType: "cpx51", location: "hil" };
+  const config = { "hybrid:policy": JSON.stringify({ serverEuros: { "cpx51 in hil": 200 } }) };
+  const text = planText([{ type: serverType, name: "big", action: "create", inputs }], { config });
+  expect(planCost(readPlan(text), "2026-11-21")).toMatchObject({ after: 200.5, missing: [] });
+});
+
+it("counts the load balancer that a Service orders", () => {
+  const metadata = { name: "web", annotations: { "load-balancer.hetzner.cloud/location": "fsn1" } };
+  const inputs = { metadata, spec: { type: "LoadBalancer" } };
+  const text = planText([
+    { type: "kubernetes:core/v1:Service", name: "web", action: "create", inputs },
+  ]);
+  expect(planCost(readPlan(text), "2026-11-21")).toMatchObject({ before: 0, after: 7.49 });
+});

@@ -3,6 +3,7 @@ import { planCost } from "../../../cli/deploy/guard/prices";
 import { readPlan } from "../../../cli/deploy/guard/readPlan";
 import { summary } from "../../../cli/deploy/guard/summary";
 import { clusterOutages, violations } from "../../../cli/deploy/guard/violations";
+import { orderLabels } from "../../../config/model/cost/serverOrder";
 import { clusterResources, planText, type PlannedInput } from "./plans";
 
 const today = "2026-11-21";
@@ -80,30 +81,27 @@ describe("the summary", () => {
     expect(applyOverrides(found, overrides, today)).toMatchObject({ refused: [], unused: [] });
   });
 
+  const parent = "urn:pulumi:prod::hybrid::hybrid:cluster:TalosNode::cp-0";
+  const server = { type: "hcloud:index/server:Server", name: "cp-0", parent };
+  const held = {
+    serverType: "cpx31",
+    location: "hil",
+    labels: { [orderLabels.stated]: "2026-01-03" },
+  };
+  const renewed = { ...held, labels: { ...held.labels, [orderLabels.created]: today } };
+
   it("reports an `orderedOn` that must be removed after a replacement", () => {
-    const inputs = {
-      serverType: "cpx31",
-      location: "hil",
-      labels: { "hybrid.cluster/ordered-on": "2026-01-03" },
-    };
-    const replaced = { name: "cp-0", machine: { action: "replace", inputs } } as const;
-    const text = summaryOf(clusterResources([replaced, { name: "cp-1" }, { name: "cp-2" }]));
-    expect(text).toContain("This plan orders `cp-0`. Its `orderedOn` is then outdated");
-    // 24.99 × 0.850320 = 21.25 becomes 62.49. The address and the other servers do not change.
+    const text = summaryOf([{ ...server, action: "replace", oldInputs: held, inputs: renewed }]);
+    expect(text).toContain("node 'cp-0': orderedOn is older than the server's order of 2026-11-21");
+    // 24.99 × 0.850320 = 21.25 becomes 62.49. The address does not change.
     expect(text).toContain("(+41.24 EUR)");
   });
 
   it("keeps the price and the `orderedOn` of an imported server", () => {
-    const server = { type: "hcloud:index/server:Server", name: "cp-0" };
-    const labels = { "hybrid.cluster/ordered-on": "2026-01-03" };
-    const inputs = { serverType: "cpx31", location: "hil", labels };
-    const text = (action: "create" | "import"): string =>
-      summaryOf([{ ...server, inputs, action }]);
-    // 24.99 × 0.850320 = 21.25, and 62.49 for a new order. Both include 0.50 for the address.
-    expect(text("import")).toContain("(+21.75 EUR)");
-    expect(text("import")).not.toContain("orderedOn");
-    expect(text("create")).toContain("(+62.99 EUR)");
-    expect(text("create")).toContain("orderedOn");
+    const text = summaryOf([{ ...server, inputs: held, action: "import" }]);
+    // 21.25, and 0.50 for the address.
+    expect(text).toContain("(+21.75 EUR)");
+    expect(text).not.toContain("orderedOn");
   });
 
   it("lists resources without a price", () => {

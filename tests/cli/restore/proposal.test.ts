@@ -9,6 +9,8 @@ import { repositoryKey } from "../../../components/backup/key";
 import { deriveKey } from "../../../config/base/secrets/derive";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { settingsWith } from "../restoreData/fixtures";
+import { orderLabels } from "../../../config/model/cost/serverOrder";
+import { settings as heldSettings } from "../../support/settings";
 
 const recovery: Recovery = {
   id: "1",
@@ -76,6 +78,7 @@ it.each([
       journal,
       edits: { changes: [], secrets: {} },
       created: [],
+      resources: [],
       notes: [],
       pending: ["shop is added"],
     };
@@ -84,6 +87,28 @@ it.each([
     expect(text).toContain("differ from the deployed ones\n  shop is added");
   },
 );
+
+it("prices a lost server as a new order, and a surviving one by its labels", () => {
+  const settings = heldSettings();
+  const serverOf = (name: string, labels: object) => ({
+    urn: `urn:pulumi:main::hybrid::${resourceType.server}::${name}`,
+    type: resourceType.server,
+    outputs: { name, serverType: "cpx31", labels },
+  });
+  const costWith = (labels: object): string | undefined => {
+    const proposal = {
+      journal: { recovery, isNewCluster: false, lostNodes: [], lostResources: [] },
+      edits: { changes: [], secrets: {} },
+      created: ["talos-vps-cp-0"],
+      resources: [serverOf("talos-vps-cp-0", {}), serverOf("talos-vps-cp-1", labels)],
+      notes: [],
+      pending: [],
+    };
+    return /Cost: .*/.exec(proposalText({ stack: "main", settings }, proposal))?.[0];
+  };
+  expect(costWith({})).toMatch(/^Cost: 101.49 EUR a month, net; 52.00 with/);
+  expect(costWith({ [orderLabels.created]: "2026-11-21" })).toMatch(/150.98 EUR.*; 101.49 with/);
+});
 
 describe("the LAN of a new VM", () => {
   const settings = settingsWith([]);

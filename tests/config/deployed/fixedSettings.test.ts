@@ -64,22 +64,11 @@ describe("a running cluster", () => {
     ]);
   });
 
-  it("rejects a held price after a change of the server type", () => {
+  it("accepts another server type beside an old order date, which then has no effect", () => {
     const orderedOn = "2026-01-03";
     const before = changed("nodes", [vpsNode({ serverType: "cpx21", orderedOn })]);
     const stack = { ...deployed, fixedSettings: fixedSettingsOf(before) };
-    expect(rejected(changed("nodes", [vpsNode({ orderedOn })]), stack)).toEqual([
-      "nodes[0].orderedOn",
-    ]);
-    expect(rejected(changed("nodes", [vpsNode()]), stack)).toEqual([]);
-  });
-
-  it("rejects an order date that leaves a new server type without a price", () => {
-    const order = { location: "fsn1", orderedOn: "2026-01-03" } as const;
-    const before = changed("nodes", [vpsNode({ ...order, serverType: "ccx13" })]);
-    const after = changed("nodes", [vpsNode({ ...order, serverType: "ccx33" })]);
-    const stack = { ...deployed, fixedSettings: fixedSettingsOf(before) };
-    expect(rejected(after, stack)).toEqual(["nodes[0].orderedOn"]);
+    expect(rejected(changed("nodes", [vpsNode({ orderedOn })]), stack)).toEqual([]);
   });
 
   it("names the runbook for another seal", () => {

@@ -87,7 +87,7 @@ describe("monthly-cost-is-within-budget", () => {
 
     expect(await refused([vps("a"), vps("b")], exact)).toEqual([]);
     expect(await refused([vps("a"), vps("b")], below)).toEqual([
-      expect.stringContaining("monthly cost: is 150.98 EUR"),
+      expect.stringContaining("monthly cost: is 150.98 EUR, expected 150.97 EUR"),
     ]);
   });
 
@@ -106,6 +106,41 @@ describe("monthly-cost-is-within-budget", () => {
       expect.stringContaining("monthly cost: is 220.36 EUR"),
       expect.stringContaining("monthly cost of site vps: is 220.36 EUR"),
     ]);
+  });
+
+  it("ignores the order date on a server that is no node, because nothing renews it", async () => {
+    const { parent: _, ...own } = heldVps("a");
+
+    expect(await text([own])).toMatch(/62\.49 +server a/);
+  });
+
+  it("applies a price that is stated for an older order to no newer server", async () => {
+    const old = { serverType: "cx33", location: "fsn1", labels: { [orderedOn]: "2026-01-03" } };
+    const copy = { ...old, labels: { ...old.labels, "hybrid.cluster/created-on": "2026-11-21" } };
+    const config = { serverEuros: { "cx33 in fsn1": 6.49 } };
+
+    expect(await text([vps("a", old), vps("b", copy)], config)).toMatch(
+      /6\.49 +server a[^]*8\.49 +server b/,
+    );
+    expect(await text([vps("b", copy)], config)).toMatch(/8\.49 +server b[^]*node 'b': orderedOn/);
+  });
+
+  it("prints no sum over its limit as equal to it", async () => {
+    // 35 GB × 0.0572 = 2.002
+    const volumes = [volume("a", 35)];
+    const limits = { budgetEuros: 2, vpsBudgetEuros: 2 };
+    const { budget, shown } = await run(volumes, limits);
+
+    expect(budget.violations).toEqual(
+      Array.from({ length: 3 }, (): unknown =>
+        expect.stringContaining("is 2.01 EUR, expected 2.00 EUR"),
+      ),
+    );
+    expect(shown.violations.join()).toMatch(
+      /2\.01 EUR a month, net; headroom -0\.01 of 2\.00[^]*2\.01 +site vps[^]*2\.01 +storage/,
+    );
+    expect(await factsOf(() => run(volumes, limits))).toEqual([{ monthlyEuros: 2.01 }]);
+    expect(await text(volumes, { storageBudgetEuros: 3 })).toMatch(/2\.00 +storage/);
   });
 
   it("has a limit for volumes and claims of Hetzner's classes", async () => {

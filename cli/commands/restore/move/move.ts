@@ -156,6 +156,7 @@ export async function proposeMove(old: RestoreRun, stack: string): Promise<Propo
     },
     edits: { ...edits, changes: [...edits.changes, ...endedPrices(settings, created), ...kept] },
     created,
+    resources,
     pending: pendingEditsOf(settings, resources, recovery),
     notes: [
       ...(await roomNotes(run)),
