@@ -42,9 +42,6 @@ config:
       site: vps
       role: controlplane
       serverType: cpx31
-      # Yours: the order date, which determines the price. A new date applies after a replacement or a change of
-      # the type. Remove the line for a new server.
-      orderedOn: "2026-01-03"
       localPathGiB: 40
       # Yours: an existing primary IP; `hcloud primary-ip list` shows its id. Remove the line to create a new one.
       primaryIpv4: { id: 1000001, address: 5.78.43.147 }
@@ -52,7 +49,6 @@ config:
       site: vps
       role: controlplane
       serverType: cpx31
-      orderedOn: "2026-01-03"
       localPathGiB: 40
       primaryIpv4: { id: 1000002, address: 5.78.106.249 } # id: yours
     - name: talos-pve-cp-0

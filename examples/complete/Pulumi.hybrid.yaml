@@ -15,9 +15,8 @@ config:
       proxmox: { endpoint: "https://10.2.0.2:8006/", insecure: true, node: atlas }
       extensions: [siderolabs/qemu-guest-agent, siderolabs/nfs-utils, siderolabs/zfs, siderolabs/gvisor]
   hybrid:nodes:
-    # orderedOn sets the price of an existing server. Remove it for a new one.
-    - { name: vps-0, site: vps, role: controlplane, serverType: cpx31, orderedOn: "2026-01-03", localPathGiB: 40 }
-    - { name: vps-1, site: vps, role: controlplane, serverType: cpx31, orderedOn: "2026-01-03", localPathGiB: 40 }
+    - { name: vps-0, site: vps, role: controlplane, serverType: cpx31, localPathGiB: 40 }
+    - { name: vps-1, site: vps, role: controlplane, serverType: cpx31, localPathGiB: 40 }
     - { name: home-0, site: home, role: controlplane, address: 10.2.1.1, vmId: 2101, cores: 4, memoryMiB: 8192 }
     - { name: home-1, site: home, role: worker, address: 10.2.2.1, vmId: 2201, cores: 8, memoryMiB: 32768, localPathGiB: 40 }
     - name: gpu-0

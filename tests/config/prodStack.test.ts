@@ -13,17 +13,21 @@ const sections = Object.fromEntries(
   Object.entries(file.config).map(([key, value]) => [key.replace(/^hybrid:/, ""), value]),
 );
 
+/** The servers of the fixtures hold the price of an older order, and those of the example are new. */
+const newNodes = Object.values(prodNodes).map((node) => ({ ...node, orderedOn: undefined }));
+const newSettings = { ...settings(), nodes: newNodes };
+
 describe("Pulumi.prod.yaml", () => {
   test("is valid", () => {
     expect(validate(sections).problems).toEqual([]);
   });
 
   test("equals the settings of the test fixtures", () => {
-    expect(validate(sections).settings).toEqual(settings());
+    expect(validate(sections).settings).toEqual(newSettings);
   });
 
   test("has the five nodes of the test fixtures", () => {
-    expect(validate(sections).settings?.nodes).toEqual(Object.values(prodNodes));
+    expect(validate(sections).settings?.nodes).toEqual(newNodes);
   });
 
   // The block of the policy has several lines, and tests/engine/packContents.test.ts switches it on.
@@ -32,7 +36,7 @@ describe("Pulumi.prod.yaml", () => {
   test.each(comments.filter((comment) => !comment.includes("yours")))(
     "is valid without the comment mark of '%s'",
     (example) => {
-      expect(parseSettings(text.replace(example, example.slice(2)))).not.toEqual(settings());
+      expect(parseSettings(text.replace(example, example.slice(2)))).not.toEqual(newSettings);
     },
   );
 

@@ -67,8 +67,6 @@ async function forgetMachines({ cli, adopted }: Lab): Promise<void> {
   await forgetLost(cli, lost.map(fingerprintOf));
 }
 
-const afterLoss = (text: string): string => text.replaceAll(/, orderedOn: "[\d-]+"/g, "");
-
 async function rebuild(context: DrillContext, cluster: Cluster, text: string): Promise<void> {
   const { stage } = context;
   const { lab } = stage;
@@ -86,7 +84,7 @@ async function rebuild(context: DrillContext, cluster: Cluster, text: string): P
   const machines = vendorObjects(lab).filter((one) => /^(server|vm) /.test(one));
   context.check("machines that are left", machines, []);
 
-  lab.configure(lab.adopt(afterLoss(text)));
+  lab.configure(lab.adopt(text));
   const plan = await lab.pulumi(["preview", "--json", "--show-sames"]);
   const verdict = await guard(plan.output);
   context.check("the plan guard accepts it", verdict.code === 0 || verdict, true);

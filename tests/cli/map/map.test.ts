@@ -11,6 +11,7 @@ import { parseSettings } from "../../../config/stackSettings";
 import { loadSettings } from "../../support/loadSettings";
 import { validate } from "../../../config/validate";
 import { features } from "../../../features";
+import { settings as heldSettings } from "../../support/settings";
 import { completeText, exampleInput, exampleNames } from "../../support/examples";
 import { exampleSections, type Sections } from "../../support/featureExamples";
 
@@ -108,7 +109,7 @@ describe("the estimate", () => {
 
   it("has the cost that the preview prints, and the volumes of applications", () => {
     const prod = clusterMap(loadSettings(root, "prod", features));
-    expect(totalEuros(prod.bill.lines).toFixed(2)).toBe("52.00");
+    expect(totalEuros(prod.bill.lines).toFixed(2)).toBe("150.98");
     expect(map.bill.lines.map(({ item }) => item)).toContain("volume of disk (10 GB)");
     const own = clusterMap(stack("one-vps", { policy: { serverEuros: { "cx33 in fsn1": 100 } } }));
     expect(own.bill.lines[0]?.monthlyEuros).toBe(100);
@@ -240,9 +241,17 @@ describe("the page of the complete hybrid example", () => {
     expect(wildcard).toContain('<th scope="row">*.example.org</th>');
   });
 
+  it("prices a server that the state lacks as a new order, whatever orderedOn says", () => {
+    const outputs = { name: "talos-vps-cp-0", serverType: "cpx31" };
+    const state = [{ urn: "", type: "hcloud:index/server:Server", outputs }];
+    const { bill } = clusterMap(heldSettings(), undefined, [], state);
+    expect(totalEuros(bill.lines).toFixed(2)).toBe("101.49");
+  });
+
   it("has the cost with new servers beside their held price", () => {
-    expect(map.eurosIfNew).toBeGreaterThan(2 * totalEuros(map.bill.lines));
-    expect(page).toContain("with new ones, the total is");
+    const held = clusterMap(heldSettings());
+    expect(held.eurosIfNew).toBeGreaterThan(2 * totalEuros(held.bill.lines));
+    expect(mapPage(held)).toContain("with new ones, the total is");
     expect(clusterMap(stack("hybrid")).eurosIfNew).toBeUndefined();
   });
 });
