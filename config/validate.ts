@@ -1,5 +1,6 @@
+import { type RemovedKey, withoutRemovedKeys } from "../migrations/stackFile/removedKeys";
 import type { PartialSettings } from "./checks/common/check";
-import type { Judging } from "./checks/common/judgeFindings";
+import { type Judging, judgeFindings } from "./checks/common/judgeFindings";
 import { withMarkedValues } from "./checks/input/markedValues";
 import { vendorKeys } from "./checks/nodes/machines";
 import { checkSections, checkSettings, type Rules } from "./checks/passes";
@@ -10,6 +11,7 @@ import { enabledFeatures } from "./model/features/enabled";
 import type { Features } from "./model/features/feature";
 import { withDefaultTalos } from "./model/nodes/defaultTalos";
 import { planSettings, resolveSettings } from "./model/settings";
+import { removalFix } from "./problems/fix";
 import { isError, type Problem } from "./problems/problem";
 import { withSettledFixes } from "./problems/settledFixes";
 import { withAbsentHome } from "./sections/absentKeys";
@@ -39,6 +41,16 @@ function parseCore(input: Sections, features?: Features): CoreSettings | undefin
 const validCore = (input: Sections, features?: Features): PartialSettings =>
   withValidApps(validParts(stackSchemaOf(features).core, coreSections(input)), features);
 
+function removedKeyProblem({ section, key, replacement }: RemovedKey): Problem {
+  const path = `${section}.${key}`;
+  return {
+    path,
+    message: `is removed, and has no effect; ${replacement}`,
+    ...removalFix(path),
+    finding: { name: "removed-keys-are-absent" },
+  };
+}
+
 /** All problems of the sections, and their settings if those of the core match the schema. */
 function evaluate(
   written: Sections,
@@ -46,7 +58,8 @@ function evaluate(
 ): { readonly found: readonly Problem[]; readonly settings?: Settings } {
   const { features } = rules;
   // Sections: what is written.
-  const input = withFeatureKeys(withDefaultTalos(written), features);
+  const { sections, removed } = withoutRemovedKeys(written);
+  const input = withFeatureKeys(withDefaultTalos(sections), features);
   const ofVendors = vendorKeys(input);
   const parsed = ofVendors.length === 0 ? parseCore(input, features) : undefined;
   // Model: what follows from it.
@@ -56,7 +69,10 @@ function evaluate(
   // Checks: each section, then the whole with the plans of the sections that have passed.
   const checked = checkSections(input, ofVendors, valid, enabled, rules);
   const planned = resolved && planSettings(resolved, checked.accepted, features);
-  const found = checkSettings(planned?.settings ?? valid, checked, enabled, rules);
+  const found = [
+    ...checkSettings(planned?.settings ?? valid, checked, enabled, rules),
+    ...judgeFindings(removed.map(removedKeyProblem), rules.judging),
+  ];
 
   if (planned === undefined) return { found };
   if (planned.failures.length > 0 && !found.some(isError)) throw planned.failures[0];

@@ -3,7 +3,6 @@ import { type Policies, PolicyPack, type PolicyPackConfig } from "@pulumi/policy
 import { hideEncrypted } from "../config/file/encryptedSettings";
 import type { Features } from "../config/model/features/feature";
 import { featureFile } from "../config/model/features/featureFile";
-import { statedVolumesIn } from "../config/sections/policy";
 import { resourcesSync } from "../config/base/pulumi/cli";
 import { isSimulated } from "../config/base/pulumi/simulatedRun";
 import type { StateResource } from "../config/base/pulumi/state";
@@ -23,7 +22,6 @@ import {
   onStackConfiguration,
   patchedFieldsIn,
 } from "./engine/stackConfiguration";
-import { policyKey } from "./engine/stackFileLine";
 import { suppressUnknownWarnings } from "./engine/suppressUnknownWarnings";
 import { rulesWith } from "./rules";
 
@@ -48,7 +46,6 @@ export function servePack(features: Features, directory?: string): void {
     setCurrentStack({
       isUpdate,
       patchedFields: () => patchedFieldsIn(config, features),
-      statedVolumes: statedVolumesIn(parseSection(config[policyKey])),
       statedNodes: parseSection(config["hybrid:nodes"]),
       deployed: () => deployedResources(prefix + stack),
     });

@@ -26,22 +26,6 @@ const exemption = z.strictObject({
   expires: day.describe("Last day on which the exemption is valid (UTC)."),
 });
 
-const statedVolumes = z.strictObject({
-  resource: z.string().min(1).describe("The resource as `volumes-are-counted` names it."),
-  count: z
-    .int()
-    .min(0)
-    .describe("Number of its volumes with this size and class. 0 states that it has none."),
-  sizeGiB: z.number().positive().optional().describe("Size of each. Default: unknown."),
-  storageClass: z
-    .string()
-    .min(1)
-    .optional()
-    .describe("Their StorageClass. Default: the default class."),
-});
-
-export type StatedVolumes = z.infer<typeof statedVolumes>;
-
 /** What the policy pack accepts in this stack, beyond what the other sections say. */
 export const policySchema = z.strictObject({
   openPorts: z
@@ -78,12 +62,6 @@ export const policySchema = z.strictObject({
     .describe(
       "Monthly net price of a load balancer, or of a server without backups and address, by type and location such as `cpx51 in hil`. Default: the price table.",
     ),
-  volumes: z
-    .array(statedVolumes)
-    .optional()
-    .describe(
-      "All volumes of each resource that the policy pack cannot count, for the limits and the cost.",
-    ),
   exemptions: z
     .array(exemption)
     .default([])
@@ -105,9 +83,6 @@ export const policySchema = z.strictObject({
 /** Undefined if the section has errors, which the program reports. */
 export const policyIn = (section: unknown): z.output<typeof policySchema> | undefined =>
   policySchema.safeParse(cleanForm(policySchema, section)).data;
-
-export const statedVolumesIn = (section: unknown): readonly StatedVolumes[] =>
-  policyIn(section)?.volumes ?? [];
 
 const withExemptions = z.object({ exemptions: policySchema.shape.exemptions });
 

@@ -1,23 +1,22 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { parseDocument } from "yaml";
 import { sum } from "../../config/base/sum";
 import { root } from "../../config/base/root";
-import { kubernetesWays, type WayResource, waySet } from "../../tests/support/volumeWays";
+import {
+  kubernetesWays,
+  wayNamespace,
+  type WayResource,
+  waySet,
+} from "../../tests/support/volumeWays";
 import { type Declaration, ownerTools } from "../harness/declaration";
 import type { DrillContext } from "../harness/drill";
 import { checkEnd } from "../harness/hybrid";
 import { acceptLoopback } from "../harness/owner";
-import { summaryOf } from "./summary";
-import { boundClaims, previewWays, totalOf } from "./ways";
+import { findingsIn, summaryOf } from "./summary";
+import { boundClaims, offeredSections, paste, previewWays, totalOf } from "./ways";
 
-/** The number and the GB of a way's volumes in the printed bill. */
-function billed(output: string, name: string): readonly number[] {
-  const lines = [...output.matchAll(/volume of (\S+)(?: ×(\d+))? \((\d+) GB/g)].filter(([, of]) =>
-    of?.includes(name),
-  );
-  return [2, 3].map((index) => sum(lines.map((line) => Number(line[index] ?? 1))));
-}
+const acceptedWays = kubernetesWays.filter(({ isRefused }) => !isRefused);
+const refusedWays = kubernetesWays.filter(({ isRefused }) => isRefused);
 
 const planted = {
   secret: "planted-secret",
@@ -45,51 +44,63 @@ async function run(context: DrillContext): Promise<void> {
   owner.edit((file) => {
     acceptLoopback(file, lab.networks);
   });
-  const ways = kubernetesWays.map(({ resources }) => resources);
+  const ways = acceptedWays.map(({ resources }) => resources);
   const preview = (...more: readonly WayResource[]) => previewWays(owner, [...ways, more]);
   const summary = (): string => summaryOf(owner);
 
-  checkEnd(context, await preview(), 1, "hetzner-volumes-are-capped");
-  const predicted = summary();
+  await context.step("the pack refuses what the cluster refuses with any allowance", async () => {
+    checkEnd(
+      context,
+      await previewWays(
+        owner,
+        refusedWays.map(({ resources }) => resources),
+      ),
+      1,
+    );
+    const subjects = findingsIn(summary(), "Violations")
+      .filter(({ rule }) => rule === "claims-have-an-allowance")
+      .map(({ message }) => message.split(": ")[0]);
+    for (const { name } of refusedWays)
+      context.check(
+        name,
+        subjects.some((subject) => subject?.endsWith(`/${name}'`)),
+        true,
+      );
+  });
+  await context.step("the pack prints the allowance that the other ways need", async () => {
+    const refusal = await preview();
+    checkEnd(context, refusal, 1, "claims-have-an-allowance", "hetzner-volumes-are-capped");
+    const sizes = acceptedWays.flatMap((way) => way.sizes);
+    const offered = offeredSections(refusal);
+    context.check("the allowance", offered["hybrid:hetznerVolumes"], {
+      [wayNamespace]: { count: sizes.length, totalGiB: sum(sizes) },
+    });
+    paste(owner, offered);
+  });
   await context.step("each way is deployed without the pack", async () => {
     const { code, output } = await lab.upAgain();
     context.check("'pulumi up' succeeds", code === 0 || output, true);
     // At one moment, so that a way without volumes is not checked before its controllers have run.
     await context.eventually(
       "volumes and GiB at Hetzner",
-      kubernetesWays.map(({ name, sizes }) => [name, sizes.length, sum(sizes)]),
+      acceptedWays.map(({ name, sizes }) => [name, sizes.length, sum(sizes)]),
       async () => {
         const found = await boundClaims(cluster);
-        return kubernetesWays.map(({ name }) => [
+        return acceptedWays.map(({ name }) => [
           name,
           ...totalOf(found.filter((one) => one.site === "vps" && one.name.includes(name))),
         ]);
       },
     );
-    for (const { name, sizes, isOpen = false } of kubernetesWays) {
-      const expected = [sizes.length, sum(sizes)];
-      context.check(`${name}: in the bill`, billed(predicted, name), expected);
-      context.check(
-        `${name}: can have more`,
-        predicted.includes(`${name}': can have volumes`),
-        isOpen,
-      );
-    }
   });
-  await context.step(
-    "deployed claims are refused until the printed settings allow them",
-    async () => {
-      const small = waySet("small", 1, 10);
-      const refusal = await preview(small);
-      checkEnd(context, refusal, 1, "hetzner-volumes-are-capped");
-      const [, section = ""] = /^To allow it instead.*\n((?: .*\n?)+)/m.exec(refusal.output) ?? [];
-      owner.edit((file) => {
-        file.setIn(["config", "hybrid:policy"], parseDocument(section).get("hybrid:policy"));
-      });
-      checkEnd(context, await preview(small), 0);
-      context.check("the plan guard's cost", summary().includes("(+0.57 EUR)") || summary(), true);
-    },
-  );
+  await context.step("a further claim is refused until the printed settings allow it", async () => {
+    const small = waySet("small", 1, 10);
+    const refusal = await preview(small);
+    checkEnd(context, refusal, 1, "hetzner-volumes-are-capped");
+    paste(owner, offeredSections(refusal));
+    checkEnd(context, await preview(small), 0);
+    context.check("the plan guard's cost", summary().includes("(+1.14 EUR)") || summary(), true);
+  });
   await context.step("five new claims of 1,000 GiB", async () => {
     checkEnd(context, await preview(waySet("store", 5, 1_000)), 1, "storageEuros");
   });

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parseDocument } from "yaml";
-import { objectsAt, textAt } from "../../config/base/json";
+import { objectAt, objectsAt, textAt } from "../../config/base/json";
 import { siteLabelKey } from "../../config/base/kubernetes/siteLabel";
 import { root } from "../../config/base/root";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
@@ -12,7 +12,7 @@ import type { DrillContext } from "../harness/drill";
 import { checkEnd } from "../harness/hybrid";
 import { patchedNode, placementSections, placementWays } from "./placementWays";
 import { findingsIn, summaryOf } from "./summary";
-import { boundClaims, previewWays, totalOf } from "./ways";
+import { boundClaims, offeredSections, paste, previewWays, totalOf } from "./ways";
 
 const sites = ["vps", "home"] as const;
 
@@ -124,7 +124,10 @@ async function run(context: DrillContext): Promise<void> {
     checkEnd(context, await previewWays(owner, []), 1, "critical-services-stay-on-vps");
     const without = summaryOf(owner);
     const groups = [...ways.map(({ resources }) => resources), ofHetzner];
-    checkEnd(context, await previewWays(owner, groups), 1, "pods-can-be-scheduled");
+    const refusal = await previewWays(owner, groups);
+    checkEnd(context, refusal, 1, "pods-can-be-scheduled");
+    const key = "hybrid:hetznerVolumes";
+    paste(owner, { [key]: objectAt(offeredSections(refusal), key) });
     return [without, summaryOf(owner)] as const;
   });
   context.check("the summary is complete", predicted.includes("has the rest"), false);

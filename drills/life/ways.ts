@@ -1,7 +1,8 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { parse } from "yaml";
 import { claimedGib } from "../../config/model/cost/quantity";
-import { textAt } from "../../config/base/json";
+import { type JsonObject, textAt } from "../../config/base/json";
 import { sum } from "../../config/base/sum";
 import type { WayResource } from "../../tests/support/volumeWays";
 import type { Cluster } from "../grounds/cluster/cluster";
@@ -29,6 +30,20 @@ export function previewWays(owner: Owner, groups: Groups): Promise<Typed> {
   mkdirSync(path.join(owner.project, "custom"), { recursive: true });
   writeFileSync(path.join(owner.project, "custom", "index.ts"), programOf(groups));
   return owner.hybrid(["preview", "--live", "--summary", summaryFile]);
+}
+
+/** The sections at the end of a rejected preview, by their keys. */
+export function offeredSections({ output }: Typed): JsonObject {
+  const [, sections = "{}"] = /^To allow it instead.*\n((?: .*\n?)+)/m.exec(output) ?? [];
+  return parse(sections) as JsonObject;
+}
+
+/** Writes such sections into the stack file. */
+export function paste(owner: Owner, sections: JsonObject): void {
+  owner.edit((file) => {
+    for (const [key, section] of Object.entries(sections))
+      file.setIn(["config", key], file.createNode(section));
+  });
 }
 
 interface BoundClaim {

@@ -11,7 +11,6 @@ import { secretSignature, signatureKey } from "../../config/base/pulumi/engineVa
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { factsVariable } from "../../config/base/pulumi/runFacts";
 import { downloadsVariable } from "../../config/base/render/downloads";
-import type { StatedVolumes } from "../../config/sections/policy";
 import { setCurrentStack } from "../../policies/engine/currentStack";
 import { toolDirectory } from "../../simulation/installation";
 import { offeredIn } from "../../tests/policies/permissions";
@@ -103,9 +102,9 @@ function setUp(variables: NodeJS.ProcessEnv = {}): void {
   jest.replaceProperty(process, "env", { ...env, ...variables });
 }
 
-function stackWith(deployed: readonly Subject[], statedVolumes: StatedVolumes[] = []): void {
+function stackWith(deployed: readonly Subject[]): void {
   const state = deployed.map((subject) => ({ ...subject, urn: urnOf(subject), custom: true }));
-  setCurrentStack({ statedVolumes, deployed: () => state as never });
+  setCurrentStack({ deployed: () => state as never });
 }
 
 const notes = at("notes");
@@ -131,7 +130,7 @@ afterAll(() => {
 /** All messages that name something as not checked. */
 const doubtsOn = async (subjects: readonly Subject[]): Promise<string> => {
   const messages = await messagesOn(subjects);
-  const rules = ["charts-are-known", "placement-is-checked", "volumes-are-counted"];
+  const rules = ["charts-are-known", "placement-is-checked"];
   return rules.flatMap((rule) => messages[rule] ?? []).join("\n");
 };
 
@@ -251,18 +250,13 @@ describe("a chart", () => {
     expect(costs).toEqual(["0.57", "", "", "1.72"]);
   });
 
-  it("gets no secret, so its sum is a lower bound until the stack file states it", async () => {
+  it("gets no secret, so its sum is a lower bound", async () => {
     const leak = '{{ if eq .Values.password "quiet" }}{{ fail "leak" }}{{ end }}\n';
     const values = { password: secret("quiet") };
     const subjects = release({ chart: chartWith(leak + claim("data", "20Gi")), values });
 
     expect(costIn(await messagesOn(subjects))).toBe("at least 1.14");
     expect(await doubtsOn(subjects)).toContain("rendered without the secret values.password");
-    stackWith(
-      [],
-      [{ resource: "release 'notes'", count: 1, sizeGiB: 20, storageClass: "hcloud-volumes" }],
-    );
-    expect(costIn(await messagesOn(subjects))).toBe("1.14");
   });
 
   it("is not refused for what depends on an unknown value", async () => {

@@ -33,7 +33,7 @@ function withSourceInFix(finding: Finding, { inputs }: Contents, generalFix: str
   const resource = inputs.find(({ urn }) => urn === finding.urn);
   const inside = resource && insideOf(resource);
   const isOfRenderedObject = inside?.isRendered === true && inside.subject !== finding.subject;
-  if (!isOfRenderedObject) return finding;
+  if (!isOfRenderedObject || finding.allowedIn !== undefined) return finding;
   const fix = finding.fix ?? generalFix;
   return { ...finding, fix: `in the values or files of ${inside.subject}, ${fix}` };
 }
@@ -51,8 +51,8 @@ export function contentRule<T extends Thresholds>(
       check({ inputs: contents.inputs, resources }, settings, (found) => {
         const finding = withAssumptionsInActual(found, contents);
         report({
-          ...withSourceInFix(finding, contents, texts.remediationSteps),
           offersExemption: true,
+          ...withSourceInFix(finding, contents, texts.remediationSteps),
         });
       });
     });

@@ -1,8 +1,7 @@
 import type { Budget } from "../read/costSummary";
 import { maximumPriceAgeDays } from "../../config/model/cost/lookup";
-import type { CostSettings } from "../read/programCost";
+import type { OwnCosts } from "../../config/model/cost/ownersBill";
 import type { Settings, Threshold } from "./rule";
-import { storageClasses } from "../read/hetznerVolumes";
 
 const euros = (amount: number, description: string) =>
   ({ type: "number", minimum: 0, default: amount, description }) as const satisfies Threshold;
@@ -31,7 +30,6 @@ export const costThresholds = {
     default: maximumPriceAgeDays,
     description: "Age from which on the price table is stale, in days.",
   },
-  storageClasses,
 } as const;
 
 type CostThresholds = Settings<typeof costThresholds>;
@@ -43,8 +41,7 @@ export const budgetOf = (settings: CostThresholds): Budget => ({
 });
 
 /** The defaults. */
-export const defaultCostSettings: CostSettings & { readonly maximumPriceAgeDays: number } = {
-  storageClasses: storageClasses.default,
+export const defaultCostSettings: OwnCosts & { readonly maximumPriceAgeDays: number } = {
   homeEuros: costThresholds.homeEuros.default,
   serverEuros: costThresholds.serverEuros.default,
   trafficTb: costThresholds.trafficTb.default,

@@ -1,10 +1,7 @@
-import type { StatedVolumes } from "../../config/sections/policy";
 import type { PatchedField } from "../../config/model/nodes/ownedFields";
 import type { StateResource } from "../../config/base/pulumi/state";
 
 interface CurrentStack {
-  /** `hybrid:policy.volumes`. */
-  readonly statedVolumes: readonly StatedVolumes[];
   /** `hybrid:nodes`, as written. */
   readonly statedNodes?: unknown;
   /** The fields of `hybrid:talosPatches` that a key of the stack file owns. */
@@ -19,7 +16,7 @@ interface CurrentStack {
 }
 
 /** Set when the pack gets the configuration of its stack. */
-let current: CurrentStack = { statedVolumes: [], deployed: () => [] };
+let current: CurrentStack = { deployed: () => [] };
 
 export const currentStack = (): CurrentStack => current;
 

@@ -23,7 +23,7 @@ import { named, shownResource } from "./namedResource";
 import { patchFix } from "./patchFix";
 import { programInputs } from "./program";
 import { isAdvisory } from "./ruleLevels";
-import { offerLine, policySettings } from "./stackFileLine";
+import { type OfferedKey, offerLine, policySettings } from "./stackFileLine";
 import { notingUnchecked } from "./uncheckedValues";
 import { withoutSecrets } from "./secretValues";
 import { violationText } from "./violation";
@@ -37,6 +37,8 @@ export interface Finding {
   readonly urn?: string | undefined;
   /** Settings of the rule that allow this value, where an owner may intend it. */
   readonly allowedBy?: Readonly<Record<string, Setting>> | undefined;
+  /** The section of the stack file that takes `allowedBy`, if they are no settings of the rule. */
+  readonly allowedIn?: OfferedKey;
   /** Fix for this resource, in place of the rule's general one. */
   readonly fix?: string | undefined;
   /** Without `allowedBy`, a refusal offers an exemption of the subject. */
@@ -113,7 +115,9 @@ function messageOf(finding: Finding, texts: RuleTexts<Thresholds>, urn: string):
     problem: `${shown.subject}: ${shown.actual}, expected ${shown.expected}`,
     fix: shown.fix ?? remediationSteps,
   });
-  if (shown.allowedBy !== undefined) return text + offerLine(policySettings(rule, shown.allowedBy));
+  const { allowedBy, allowedIn } = shown;
+  if (allowedBy !== undefined)
+    return text + offerLine(allowedIn ? allowedBy : policySettings(rule, allowedBy), allowedIn);
   // An exemption of a subject with a secret would print the secret.
   const offersExemption = finding.offersExemption === true && shown.subject === subject;
   if (!offersExemption || isAdvisory(texts)) return text;

@@ -13,6 +13,7 @@ import { portText, publicPortsOf } from "../../config/model/apps/ports";
 import { findingNames } from "../../config/problems/findingNames";
 import { policySchema } from "../../config/sections/policy";
 import { parseSection } from "../../config/file/stackText";
+import { withoutRemovedKeys } from "../../migrations/stackFile/removedKeys";
 import { clusterPorts } from "../read/firewalls";
 import type { DeclaredFeature } from "./enabledFeatures";
 import { shortKeys } from "./stackFileLine";
@@ -32,7 +33,7 @@ const isPositiveInteger = (value: unknown): value is number =>
 function sectionsOf(config: Config, features?: Features): Section {
   const keys = Object.keys(stackSchemaOf(features).sections.shape);
   const sections = keys.map((key) => [key, parseSection(config[`hybrid:${key}`])] as const);
-  return withFeatureKeys(Object.fromEntries(sections), features);
+  return withFeatureKeys(withoutRemovedKeys(Object.fromEntries(sections)).sections, features);
 }
 
 export const defaultVolumeCap = 3;

@@ -3,6 +3,12 @@ import { type Json, tryParseJson } from "../../config/base/json";
 /** The section of the stack file that the pack reads its settings from. */
 export const policyKey = "hybrid:policy";
 
+export const allowancesKey = "hybrid:hetznerVolumes";
+
+/** The sections in which a violation can offer settings. */
+export const offeredKeys = [allowancesKey, policyKey] as const;
+export type OfferedKey = (typeof offeredKeys)[number];
+
 /** Keys of `hybrid:policy` that stand for one setting of a rule. */
 export const shortKeys = [
   { key: "openPorts", rule: "open-ports-are-allowlisted", setting: "openPorts" },
@@ -44,16 +50,21 @@ export function policySettings(rule: string, settings: Section): Section {
  */
 const offerPrefix = "\nTo allow it, write in the stack file: ";
 
-/** The last line of a violation that this part of `hybrid:policy` allows. */
-export const offerLine = (policy: Section): string =>
-  `${offerPrefix}${policyKey}: ${JSON.stringify(policy)}`;
+/** The last line of a violation that this part of a section allows. */
+export const offerLine = (part: Section, key: OfferedKey = policyKey): string =>
+  `${offerPrefix}${key}: ${JSON.stringify(part)}`;
 
-/** Separates a violation from the part of `hybrid:policy` that `offerLine` has added. */
-export function splitOffer(message: string): { readonly text: string; readonly offer?: Json } {
-  const prefix = `${offerPrefix}${policyKey}: `;
-  const start = message.lastIndexOf(prefix);
-  if (start < 0) return { text: message };
-  const offer = tryParseJson(message.slice(start + prefix.length));
+/** Separates a violation from the part of a section that `offerLine` has added. */
+export function splitOffer(message: string): {
+  readonly text: string;
+  readonly key?: OfferedKey;
+  readonly offer?: Json;
+} {
+  const start = message.lastIndexOf(offerPrefix);
+  const line = start < 0 ? "" : message.slice(start + offerPrefix.length);
+  const key = offeredKeys.find((candidate) => line.startsWith(`${candidate}: `));
+  const offer = key && tryParseJson(line.slice(`${key}: `.length));
   // Without JSON, the prefix is part of a value that the violation quotes.
-  return offer === undefined ? { text: message } : { text: message.slice(0, start), offer };
+  if (key === undefined || offer === undefined) return { text: message };
+  return { text: message.slice(0, start), key, offer };
 }

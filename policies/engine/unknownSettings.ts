@@ -6,6 +6,7 @@ import { projectDirectory } from "../../config/base/root";
 import { readParsedStack, StackFileError } from "../../config/file/stackFile";
 import type { ParsedStackFile } from "../../config/file/parsedStackFile";
 import { elementReaders, valueAt, valueAtPath } from "../../config/base/values";
+import { removedPolicyNames } from "../../migrations/stackFile/removedKeys";
 
 /** A name in the settings of the pack that has no effect, and the nearest name that has one. */
 interface UnknownName {
@@ -20,6 +21,10 @@ let ofStackFile: { stack: string; names: readonly UnknownName[]; features?: Feat
   { stack: "", names: [] };
 const unknownSettings = new Map<string, UnknownName>();
 
+/** A removed name is no misspelling. */
+const suggestionFor = (name: string, known: readonly string[]): string | undefined =>
+  removedPolicyNames.has(name) ? undefined : nearest(name, known);
+
 function unknownSettingsOf(
   rule: string,
   configured: object,
@@ -31,7 +36,7 @@ function unknownSettingsOf(
     .map((name) => ({
       what: `setting '${name}' of ${rule}`,
       keys: [rule, name],
-      suggestion: nearest(name, known),
+      suggestion: suggestionFor(name, known),
     }));
 }
 
@@ -47,7 +52,7 @@ export function noteUnknownRules(
     if (known.includes(name)) return [];
     // An exemption can also name a check of the program.
     const isExempted = valueAt(configured, "exemptions") !== undefined;
-    const suggestion = nearest(name, isExempted ? [...known, ...findingNames] : known);
+    const suggestion = suggestionFor(name, isExempted ? [...known, ...findingNames] : known);
     const schema = rules.find((rule) => rule.name === suggestion)?.configSchema;
     const below =
       schema && typeof configured === "object"
@@ -113,5 +118,9 @@ export function takeUnknownNames(
   const names = [...ofStackFile.names, ...unknownSettings.values()];
   unknownSettings.clear();
   const file = names.length === 0 ? undefined : writtenFile(directory, stack);
-  return names.map((name) => ({ what: name.what, fix: fixFor(name, stack, file) }));
+  return names.map((name) => {
+    const edit = fixFor(name, stack, file);
+    const replacement = removedPolicyNames.get(name.keys.at(-1) ?? "");
+    return { what: name.what, fix: replacement === undefined ? edit : `${edit}: ${replacement}` };
+  });
 }

@@ -144,6 +144,9 @@ export const provisionerPlaces: Readonly<Record<string, ClassPlace>> = {
   "rancher.io/local-path": "node",
 };
 
+export const isOfHetzner = (provisioner: unknown): boolean =>
+  provisionerPlaces[toText(provisioner)] === "vps";
+
 /** A storage class of the program. */
 export interface MadeClass {
   readonly name: string;

@@ -2,9 +2,10 @@ import type { PolicyResource } from "@pulumi/policy";
 import type { Bill } from "../../config/model/cost/bill";
 import { hetznerBillables, type CostItems } from "../../config/model/cost/hetznerBillables";
 import { valueAtPath } from "../../config/base/values";
-import { programVolumes, type ProgramVolumes, volumeCosts } from "./volumes/programVolumes";
 import { type OrderedLoadBalancer, orderedLoadBalancers } from "./orderedLoadBalancers";
-import { currentStack } from "../engine/currentStack";
+import { hetznerUse } from "./volumes/coverage";
+import { programVolumes, type ProgramVolumes } from "./volumes/programVolumes";
+import { volumeCosts } from "./volumes/volumeCosts";
 import type { Program } from "../engine/rule";
 import {
   missingPrices,
@@ -14,11 +15,6 @@ import {
 } from "../../config/model/cost/ownersBill";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { known } from "../engine/unknown";
-
-/** Settings that the cost of a program depends on. */
-export interface CostSettings extends OwnCosts {
-  readonly storageClasses: readonly string[];
-}
 
 export interface ProgramCost {
   readonly bill: Bill;
@@ -51,16 +47,17 @@ export const costItemsOf = ({
     ),
   });
 
-/** Monthly cost of the program, with the volumes of its claims. */
+/** Monthly cost of the program, with its allowances of volumes. */
 export function programCost(
   { inputs, resources }: Program,
-  { storageClasses, ...own }: CostSettings,
-  volumes = programVolumes(inputs, currentStack().statedVolumes, storageClasses),
+  own: OwnCosts,
+  volumes = programVolumes(inputs),
 ): ProgramCost {
   // The order of registration varies.
   const inOrder = resources.toSorted((first, second) => first.name.localeCompare(second.name));
   const loadBalancers = orderedLoadBalancers(inputs);
-  const readings = [...inOrder.map(costItemsOf), ...loadBalancers, ...volumeCosts(volumes)];
+  const storage = volumeCosts(hetznerUse(inputs, volumes), volumes.doubts);
+  const readings = [...inOrder.map(costItemsOf), ...loadBalancers, ...storage];
   const billables = readings.flatMap((reading) => reading.billables);
   return {
     volumes,

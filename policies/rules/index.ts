@@ -82,6 +82,7 @@ import { externalSecretsAreRefreshedAsAgreed } from "./secrets/externalSecretsAr
 import { identitiesOutliveTheCluster } from "./secrets/identitiesOutliveTheCluster";
 import { secretsComeFromComponents } from "./secrets/secretsComeFromComponents";
 import { vaultKeepsOneStorage } from "./secrets/vaultKeepsOneStorage";
+import { claimsHaveAnAllowance } from "./storage/claimsHaveAnAllowance";
 import { claimsKeepAgreedSizes } from "./storage/claimsKeepAgreedSizes";
 import { claimsNameTheirClass } from "./storage/claimsNameTheirClass";
 import { claimsPerSiteAreBounded } from "./storage/claimsPerSiteAreBounded";
@@ -93,7 +94,6 @@ import { rejectedStorageIsAbsent } from "./storage/rejectedStorageIsAbsent";
 import { replicatedDataIsLocal } from "./storage/replicatedDataIsLocal";
 import { storageBelongsToItsSite } from "./storage/storageBelongsToItsSite";
 import { storageStaysOnOneSite } from "./storage/storageStaysOnOneSite";
-import { volumesAreCounted } from "./storage/volumesAreCounted";
 import { volumesAreRetained } from "./storage/volumesAreRetained";
 import { vpsHasOneDatabase } from "./storage/vpsHasOneDatabase";
 
@@ -176,6 +176,7 @@ export const rulesWith = (ofFeatures: Policies): Policies => [
   privilegedNamespacesAreAllowlisted,
   singleWritersAreRecreated,
   modelServerIsBehindItsProxy,
+  claimsHaveAnAllowance,
   hetznerVolumesAreCapped,
   hetznerVolumesAreFew,
   rejectedStorageIsAbsent,
@@ -192,7 +193,6 @@ export const rulesWith = (ofFeatures: Policies): Policies => [
   monthlyCostIsWithinBudget,
   // After the budget rule, whose settings it uses.
   monthlyCostIsShown,
-  volumesAreCounted,
   identitiesOutliveTheCluster,
   vaultKeepsOneStorage,
   secretsComeFromComponents,

@@ -91,7 +91,7 @@ afterAll(() => {
 it.each([
   ["storage-belongs-to-its-site", "Deployment 'default/recipes': .*hcloud-volumes \\(assumed: "],
   ["critical-services-stay-on-vps", "'login' \\(kubernetes:helm.sh/v4:Chart\\) Deployment"],
-  ["claims-per-site-are-bounded", "volumes of site vps: are at least \\d+ with 2\\d\\d\\d GiB"],
+  ["claims-per-site-are-bounded", "volumes of site vps: are \\d+ with 2\\d\\d\\d GiB"],
   ["monthly-cost-is-within-budget", "server 'builder': has no price as ccx63 in hil"],
   ["heavy-services-stay-at-home", "Deployment 'gitea/gitea': may run on talos-vps"],
   ["heavy-services-stay-at-home", "Deployment 'nixcache/nixcache': has 100 GiB on a VPS"],

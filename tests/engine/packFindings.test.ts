@@ -122,6 +122,7 @@ export default function ({ inCluster, providers }) {
     const [, rejected = stderr, section = ""] =
       /^Rejected by the policy pack\n([^]*)^To allow it instead.*\n([^]*)/m.exec(stdout) ?? [];
     expect(rejected.match(/(?<=^ {2})[a-z-]+(?=: )/gm)?.toSorted() ?? rejected).toEqual([
+      "claims-have-an-allowance",
       "claims-per-site-are-bounded",
       "cluster-endpoint-is-kube-prism",
       "critical-services-stay-on-vps",

@@ -35,7 +35,7 @@ const authentik = running("ghcr.io/goauthentik/server:2026.8.0", "server");
 
 function stackWith(deployed: readonly Subject[], isUpdate = false): void {
   const state = deployed.map((subject) => ({ ...subject, urn: urnOf(subject), custom: true }));
-  setCurrentStack({ statedVolumes: [], isUpdate, deployed: () => state as never });
+  setCurrentStack({ isUpdate, deployed: () => state as never });
 }
 
 beforeEach(() => {
@@ -286,13 +286,13 @@ it.each([
   ["a further volume", { own: { persistence: { storageClass: "hcloud-volumes", size: "10Gi" } } }],
 ])("a chart of the catalogue needs Helm for %s", async (_, values) => {
   const messages = await messagesOn([release("authentik", values)]);
-  expect(messages["volumes-are-counted"]?.join()).toContain("it is not rendered");
+  expect(messages["placement-is-checked"]?.join()).toContain("it is not rendered");
 });
 
 it("a chart of Bitnami needs Helm, although the catalogue has one of its name", async () => {
   const inputs = { chart: "oci://registry.example.org/bitnamicharts/grafana", version: "1.0.0" };
   const messages = await messagesOn([{ type: resourceType.release, name: "grafana", inputs }]);
-  expect(messages["volumes-are-counted"]?.join()).toContain("it is not rendered");
+  expect(messages["placement-is-checked"]?.join()).toContain("it is not rendered");
 });
 
 describe("a chart of the catalogue that cannot be rendered", () => {
@@ -340,7 +340,7 @@ describe("a violation", () => {
 
   it("of an advisory rule offers no exemption", async () => {
     const messages = await messagesOn([release("notes", { persistence })]);
-    expect(messages["volumes-are-counted"]?.map(offeredIn)).toEqual([undefined]);
+    expect(messages["charts-are-known"]?.map(offeredIn)).toEqual([undefined]);
   });
 });
 

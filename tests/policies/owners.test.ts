@@ -123,7 +123,7 @@ describe("an ordinary resource of an owner", () => {
     ...["kube-prometheus-stack", "metrics-server", "nextcloud"].map((chart) => ({
       of: `the chart ${chart}`,
       add: [release(chart)],
-      advised: "charts-are-known volumes-are-counted",
+      advised: "charts-are-known",
     })),
     {
       of: "a helm.v4.Chart, which registers without inputs",
@@ -171,7 +171,7 @@ describe("an ordinary resource of an owner", () => {
     {
       of: "a disabled part of a chart",
       add: [release("nextcloud", { redis: { enabled: false, nodeSelector: { disk: "ssd" } } })],
-      advised: "charts-are-known volumes-are-counted",
+      advised: "charts-are-known",
     },
     { of: "a memory limit of the pod", add: [app(limits, { resources: {} })] },
     {
@@ -183,8 +183,7 @@ describe("an ordinary resource of an owner", () => {
       add: [claim("d", claimSpec("proxmox")), app({ ...onSite("home"), ...mounting("d") })],
     },
     { of: "a route of its TLS listener", add: [route({ sectionName: "www" })] },
-    // Their configuration has volumes of the default class, which this program does not create.
-    { of: "three members on three nodes", add: [galera(3)], advised: "volumes-are-counted" },
+    { of: "three members on three nodes", add: [galera(3)] },
   ])("passes: $of", async ({ add, advised }) => {
     const verdict = await verdictOn(add);
 

@@ -71,7 +71,6 @@ describe("the pack's rules", () => {
       "routes-stay-loadable",
       "sites-are-required-not-preferred",
       "unchecked-values-are-listed",
-      "volumes-are-counted",
       "vps-has-one-database",
       "zones-are-proved-by-dns",
     ]);

@@ -42,6 +42,13 @@ it("names each line of a misspelt policy, and of a misspelt setting below it", (
   expect(fixesIn(text.replaceAll("agred", "agreed").replace("backup", "backups"))).toEqual([]);
 });
 
+it("names what takes the place of a removed policy", () => {
+  const file = "config:\n  hybrid:policy:\n    rules:\n      volumes-are-counted: mandatory\n";
+  expect(fixesIn(file)).toEqual([
+    expect.stringMatching(/^in line 4 of Pulumi.mine.yaml, remove it: hybrid:hetznerVolumes /),
+  ]);
+});
+
 it("leaves the exemption of a check to the program, and suggests its name", () => {
   const [name] = findingNames;
   const exempting = (rule: string): string => `config:

@@ -1,5 +1,3 @@
-import type { StatedVolumes } from "../../config/sections/policy";
-import { setCurrentStack } from "../../policies/engine/currentStack";
 import { programVolumes } from "../../policies/read/volumes/programVolumes";
 import { storedResource } from "../../policies/read/volumes/storedResource";
 import { rules } from "../../policies/rules";
@@ -17,26 +15,24 @@ const limits = [
   "monthly-cost-is-within-budget",
 ];
 
-async function preview(own: readonly Subject[], statedVolumes: readonly StatedVolumes[] = []) {
-  setCurrentStack({ statedVolumes, deployed: () => [] });
+async function preview(own: readonly Subject[]) {
   const texts = new Map<string, string>();
   for (const rule of rules.filter(({ name }) => /volumes|claims-per|cost/.test(name)))
     texts.set(rule.name, (await violationsOf(rule, [driver, ...own])).violations.join("\n"));
-  const [cost, advice] = [texts.get("monthly-cost-is-shown"), texts.get("volumes-are-counted")];
-  return { refused: limits.filter((name) => texts.get(name)), cost, advice, texts };
+  const cost = texts.get("monthly-cost-is-shown");
+  return { refused: limits.filter((name) => texts.get(name)), cost, texts };
 }
 
 describe("the reader of claims", () => {
   it.each([...kubernetesWays, ...documentedWays])(
     "counts $name",
-    async ({ resources, sizes, isOpen = false, name }) => {
+    async ({ resources, sizes, isOpen = false }) => {
       const stored = [driver, ...resources].map((subject) =>
         storedResource(urnOf(subject), { type: subject.type, inputs: subject.inputs }),
       );
-      const atHetzner = programVolumes(stored, []).counted.filter(({ place }) => place === "vps");
+      const atHetzner = programVolumes(stored).counted.filter(({ place }) => place === "vps");
       expect(atHetzner.flatMap(({ count, gib }) => Array<unknown>(count).fill(gib))).toEqual(sizes);
-      const { cost, advice } = await preview(resources);
-      expect([cost?.includes("at least"), advice?.includes(name)]).toEqual([isOpen, isOpen]);
+      expect((await preview(resources)).cost?.includes("at least")).toBe(isOpen);
     },
   );
 
@@ -49,7 +45,6 @@ describe("the reader of claims", () => {
     expect(await preview([nfs, waySet("store", 5, 1_000)])).toMatchObject({
       refused: [],
       cost: "",
-      advice: "",
     });
   });
 
@@ -67,31 +62,6 @@ describe("the reader of claims", () => {
       inputs: { objs: [set.inputs] },
     };
     expect((await preview([parent, { ...set, parent }])).cost).toContain("cost: 1.14 EUR");
-  });
-
-  it("takes stated volumes only for a resource that it cannot count", async () => {
-    const stated = [
-      { resource: "release 'other'", count: 2, sizeGiB: 10 },
-      { resource: "StatefulSet 'default/store'", count: 0 },
-    ];
-    const { cost, advice } = await preview([release("other"), waySet("store", 1, 10)], stated);
-    expect(cost).toContain("cost: 1.72 EUR");
-    expect(advice).toMatch(/^StatefulSet 'default\/store': has an entry .* without an effect.*$/);
-  });
-
-  it("refuses stated volumes above a limit", async () => {
-    const [own, stated] = [
-      [release("other")],
-      [{ resource: "release 'other'", count: 4, sizeGiB: 100 }],
-    ];
-    expect((await preview(own, stated)).refused).toEqual(limits);
-  });
-
-  it("keeps a claim with a class that a statement omits", async () => {
-    const own = release("other", { persistence: { ...named, size: "1000Gi" } });
-    const { cost, advice } = await preview([own], [{ resource: "release 'other'", count: 0 }]);
-    expect(cost).toContain("at least 57.20 EUR");
-    expect(advice).toContain("requests more than is stated");
   });
 });
 

@@ -16,6 +16,8 @@ export interface VolumeWay {
   readonly sizes: readonly number[];
   /** The pack says that there can be more. */
   readonly isOpen?: true;
+  /** A cluster whose default class is at Hetzner refuses it. */
+  readonly isRefused?: true;
 }
 
 export const wayNamespace = "default";
@@ -103,6 +105,7 @@ const way = (
   resources: [of(name)].flat(),
 });
 const open = (...args: Parameters<typeof way>): VolumeWay => ({ ...way(...args), isOpen: true });
+const refused = (volumeWay: VolumeWay): VolumeWay => ({ ...volumeWay, isRefused: true });
 
 const other =
   (type: string, inputs: WayResource["inputs"]) =>
@@ -146,30 +149,36 @@ export const kubernetesWays: readonly VolumeWay[] = [
     waySet(name, undefined, 17),
     custom("apps/v1", "StatefulSetPatch", { replicas: 2 })(name),
   ]),
-  open("ephemeral", [11, 11], (name) =>
-    custom("apps/v1", "Deployment", { replicas: 2, ...pods(name, scratch) })(name),
+  refused(
+    open("ephemeral", [11, 11], (name) =>
+      custom("apps/v1", "Deployment", { replicas: 2, ...pods(name, scratch) })(name),
+    ),
   ),
-  open("daemons", [11], (name) => custom("apps/v1", "DaemonSet", pods(name, scratch))(name)),
-  open("one-job", [11], custom("batch/v1", "Job", job)),
-  open("cron", [11], custom("batch/v1", "CronJob", everyMinute(job))),
+  refused(
+    open("daemons", [11], (name) => custom("apps/v1", "DaemonSet", pods(name, scratch))(name)),
+  ),
+  refused(open("one-job", [11], custom("batch/v1", "Job", job))),
+  refused(open("cron", [11], custom("batch/v1", "CronJob", everyMinute(job)))),
   // Kubernetes enlarges only a bound claim.
   way("grown", [30], (name) => [
     ...mounted(name, 10, {}, "condition=Ready"),
     custom("v1", "PersistentVolumeClaimPatch", claimSpec(30))(name),
   ]),
-  way("existing-volume", [], (name) => mounted(name, 14, { volumeName: "nas" })),
-  way("reserved", [], (name) => [
-    wayObject("v1", "PersistentVolume", name, {
-      metadata: { name, annotations: { "pulumi.com/skipAwait": "true" } },
-      spec: {
-        accessModes: ["ReadWriteOnce"],
-        capacity: { storage: "500Gi" },
-        nfs: { server: "nas.example.org", path: "/data" },
-        claimRef: { name, namespace: wayNamespace },
-      },
-    }),
-    ...mounted(name, 500),
-  ]),
+  refused(way("existing-volume", [], (name) => mounted(name, 14, { volumeName: "nas" }))),
+  refused(
+    way("reserved", [], (name) => [
+      wayObject("v1", "PersistentVolume", name, {
+        metadata: { name, annotations: { "pulumi.com/skipAwait": "true" } },
+        spec: {
+          accessModes: ["ReadWriteOnce"],
+          capacity: { storage: "500Gi" },
+          nfs: { server: "nas.example.org", path: "/data" },
+          claimRef: { name, namespace: wayNamespace },
+        },
+      }),
+      ...mounted(name, 500),
+    ]),
+  ),
   open("autoscaled", [17, 17], (name) => [waySet(name, 1, 17), autoscaler(name, 2)]),
   open("scaled-down", [17, 17], (name) => [waySet(name, 2, 17), autoscaler(name, 1)]),
   open("foreign-class", [], (name) => claim(name, 14, { storageClassName: "fast" })),
@@ -272,7 +281,7 @@ export const documentedWays: readonly VolumeWay[] = [
   open("flux", [], custom("kustomize.toolkit.fluxcd.io/v1", "Kustomization", {})),
   open(
     "other-operator",
-    [6],
+    [],
     custom("example.org/v1", "AccessList", {
       storage: { volumeClaimTemplate: { spec: claimSpec(6) } },
     }),

@@ -43,7 +43,7 @@ export function valueHider(
     if (isForeign) return message.split("\n").map(hideFound).join("\n");
     // The offered settings stay ready to paste.
     return message.replaceAll(
-      /^(.*?)((?:\b[Ff]ix: |To allow it, ).*?|)(?=hybrid:policy: \{|$)/gm,
+      /^(.*?)((?:\b[Ff]ix: |To allow it, ).*?|)(?=hybrid:(?:policy|hetznerVolumes): \{|$)/gm,
       (_line, finding: string, fix: string) =>
         hideFound(finding) +
         (hidesQuoted && fix.startsWith("fix") ? hideFound(fix) : masked(fix, mask, { anywhere })),

@@ -27,7 +27,7 @@ function claimsIn(kind: string, object: object, owner?: string): readonly Planne
 }
 
 /** The volumes that the objects and the chart values of a feature claim. */
-export function claimsOf({
+function claimsOf({
   prerequisites = [],
   objects = [],
   releases = [],

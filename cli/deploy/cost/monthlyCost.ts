@@ -1,4 +1,3 @@
-import { appsIn } from "../../../config/model/apps/resolved";
 import { type Bill, totalEuros } from "../../../config/model/cost/bill";
 import type { Billable } from "../../../config/model/cost/billable";
 import { ownCostsOf, ownersBill } from "../../../config/model/cost/ownersBill";
@@ -9,40 +8,10 @@ import {
   statedOrderLabels,
 } from "../../../config/model/cost/serverOrder";
 import { today } from "../../../config/problems/exemption";
-import { volumeGb } from "../../../config/model/cost/quantity";
-import { hetznerStorageClasses } from "../../../config/model/cost/storageClasses";
 import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { StateResource } from "../../../config/base/pulumi/state";
 import type { Settings } from "../../../config/sections/settings";
-import { claimsOf } from "./claims";
-
-const volume = (name: string, sizeGb = 0): Billable => ({
-  kind: "volume",
-  name: `of ${name}`,
-  sizeGb,
-});
-
-function plannedVolumes(settings: Settings): readonly Billable[] {
-  const ofApps = appsIn(settings)
-    .filter(({ site }) => site === "vps")
-    .flatMap(({ name, volumes }) =>
-      Object.values(volumes).map((sizeGiB) => volume(name, volumeGb(`${sizeGiB}Gi`))),
-    );
-  const ofFeatures = (settings.features ?? []).flatMap(({ key, plan }) =>
-    claimsOf(plan)
-      .filter(({ storageClass }) => hetznerStorageClasses.includes(storageClass))
-      .map(({ count, sizeGb = 0 }) => volume(key, count * sizeGb)),
-  );
-  return [...ofApps, ...ofFeatures];
-}
-
-const liveVolumes = (volumes: readonly PersistentVolume[]): readonly Billable[] =>
-  volumes
-    .filter(({ spec }) => hetznerStorageClasses.includes(spec?.storageClassName ?? ""))
-    .map(({ metadata, spec }) => {
-      const owner = spec?.claimRef?.namespace ?? metadata?.name ?? "";
-      return volume(owner, volumeGb(spec?.capacity?.["storage"] ?? ""));
-    });
+import { storageBillables } from "./storageCost";
 
 /** What a command knows of the deployed stack. */
 export interface Deployed {
@@ -65,10 +34,8 @@ export function billOf(settings: Settings, { resources, volumes }: Deployed = {}
       { kind: "primaryIpv4", name: `of ${name}` },
     ];
   });
-  return ownersBill(
-    [...servers, ...(volumes ? liveVolumes(volumes) : plannedVolumes(settings))],
-    ownCostsOf(settings.policy),
-  );
+  const storage = storageBillables(settings, volumes);
+  return ownersBill([...servers, ...storage], ownCostsOf(settings.policy));
 }
 
 /** The monthly total if all servers were ordered today; undefined if no server holds another price. */

@@ -1,5 +1,4 @@
 import type { OwnCosts } from "../../../config/model/cost/ownersBill";
-import type { StatedVolumes } from "../../../config/sections/policy";
 
 /** Operations of the engine (3.259) in a preview. */
 export const operations = [
@@ -75,7 +74,6 @@ export interface PlannedResource {
 export interface Plan {
   readonly stack: string;
   readonly resources: readonly PlannedResource[];
-  readonly statedVolumes?: readonly StatedVolumes[];
   readonly ownCosts?: OwnCosts;
   /** Of the program. */
   readonly warnings?: readonly string[];

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { stackSchemaOf } from "../../../config/sections/stackSchema";
 import { ownCostsOf } from "../../../config/model/cost/ownersBill";
-import { policyIn, statedVolumesIn } from "../../../config/sections/policy";
+import { policyIn } from "../../../config/sections/policy";
 import { parseSection } from "../../../config/file/stackText";
 import { isRecord } from "../../../config/base/values";
 import { features } from "../../../features";
@@ -224,7 +224,6 @@ export function readPlan(text: string): Plan {
   return {
     stack: first?.urn.split("::")[0]?.replace("urn:pulumi:", "") ?? "",
     resources: [...byUrn.values()].map(plannedResource),
-    statedVolumes: statedVolumesIn(parseSection(data.config["hybrid:policy"])),
     ownCosts: ownCostsOf(policyIn(parseSection(data.config["hybrid:policy"]))),
     warnings: (data.diagnostics ?? [])
       .filter(({ severity }) => severity === "warning")

@@ -1,8 +1,10 @@
 import type { CostItems } from "../../../config/model/cost/hetznerBillables";
 import { features } from "../../../features";
 import { setEnabledFeatures } from "../../../policies/engine/enabledFeatures";
-import { programVolumes, volumeCosts } from "../../../policies/read/volumes/programVolumes";
+import { hetznerUse } from "../../../policies/read/volumes/coverage";
+import { programVolumes } from "../../../policies/read/volumes/programVolumes";
 import { storedResource } from "../../../policies/read/volumes/storedResource";
+import { volumeCosts } from "../../../policies/read/volumes/volumeCosts";
 import { isRetained, type Plan } from "./plan";
 
 /** The resources of a plan for the readers of the policy pack. */
@@ -22,6 +24,10 @@ export function readableResources(
   });
 }
 
-/** The Hetzner volumes that a plan requests from Kubernetes, as the policy pack counts them. */
-export const requestedVolumes = (plan: Plan, moment: "before" | "after"): readonly CostItems[] =>
-  volumeCosts(programVolumes(readableResources(plan, moment), plan.statedVolumes ?? []));
+/** The allowances of a plan and the claims outside of them, as the policy pack prices them. */
+export function requestedVolumes(plan: Plan, moment: "before" | "after"): readonly CostItems[] {
+  const resources = readableResources(plan, moment);
+  const volumes = programVolumes(resources);
+  // The guard renders no chart, so it cannot tell which allowances are missing.
+  return volumeCosts(hetznerUse(resources, volumes, []), volumes.doubts);
+}

@@ -9,7 +9,7 @@ import {
   ownValue,
   textAt,
 } from "../../../config/base/json";
-import { policyKey, splitOffer } from "../../../policies/engine/stackFileLine";
+import { type OfferedKey, offeredKeys, splitOffer } from "../../../policies/engine/stackFileLine";
 
 /** Merges two settings, so that the result allows everything that either allows. */
 function union(first: Json | undefined, second: Json): Json {
@@ -28,20 +28,41 @@ function distinctExemptions(exemptions: readonly JsonObject[]): readonly JsonObj
   return [...new Map(exemptions.map((item) => [keyOf(item), item])).values()];
 }
 
-/**
- * The whole section `hybrid:policy` with the settings that messages offer; "" if they offer none.
- *
- * @param current the section in the stack file
- */
-export function offeredSection(messages: readonly string[], current: JsonObject): string {
-  const offers = messages.map((message) => splitOffer(message).offer).filter(isObject);
-  if (offers.length === 0) return "";
-  // An offered list has the items of the stack file, except for that of the exemptions.
+/** A section of the stack file with offered parts. An offered list has the items of the section, except for that of the exemptions. */
+function withOffers(current: JsonObject, offers: readonly JsonObject[]): Json {
   const exemptions = distinctExemptions(
-    [current, ...offers].flatMap((policy) => objectsAt(policy, "exemptions")),
+    [current, ...offers].flatMap((section) => objectsAt(section, "exemptions")),
   );
   const offered = mergeJson(current, offers.reduce<Json>(union, {}));
-  const section = mergeJson(offered, exemptions.length > 0 ? { exemptions } : {});
-  // With YAML 1.1, the days of exemptions keep their quotes.
-  return stringify({ [policyKey]: section }, { schema: "yaml-1.1" }).trim();
+  return mergeJson(offered, exemptions.length > 0 ? { exemptions } : {});
+}
+
+function instruction(existing: readonly boolean[]): string {
+  const sections = existing.length === 1 ? "this section" : "these sections";
+  if (!existing.includes(true)) return `add ${sections} to`;
+  return existing.includes(false) ? `add or replace ${sections} in` : `replace ${sections} of`;
+}
+
+/**
+ * The whole sections with the settings that messages offer, and what to do with them. Undefined if they offer none.
+ *
+ * @param current the sections in the stack file
+ */
+export function offeredSections(
+  messages: readonly string[],
+  current: Readonly<Record<OfferedKey, JsonObject>>,
+): { readonly instruction: string; readonly text: string } | undefined {
+  const all = messages.map(splitOffer);
+  const sections = offeredKeys.flatMap((key) => {
+    const offers = all
+      .flatMap((split) => (split.key === key ? [split.offer] : []))
+      .filter(isObject);
+    return offers.length === 0 ? [] : [[key, withOffers(current[key], offers)] as const];
+  });
+  if (sections.length === 0) return undefined;
+  return {
+    instruction: instruction(sections.map(([key]) => Object.keys(current[key]).length > 0)),
+    // With YAML 1.1, the days of exemptions keep their quotes.
+    text: stringify(Object.fromEntries(sections), { schema: "yaml-1.1" }).trim(),
+  };
 }

@@ -8,14 +8,14 @@ import {
 } from "../../../config/base/json";
 import { hasSite } from "../../../config/model/nodes/topology";
 import type { Settings } from "../../../config/sections/settings";
-import { splitOffer } from "../../../policies/engine/stackFileLine";
+import { allowancesKey, policyKey, splitOffer } from "../../../policies/engine/stackFileLine";
 import { groupBy } from "../../base/groupBy";
 import { table } from "../../base/terminal/table";
 import { backupLines } from "./backups";
 import { accessLines, editLines, lanLines, publicLines, restartLines, riskLines } from "./edits";
 import { isRejected, isStopped, type PreviewedChange, type PreviewEvents, signs } from "./events";
 import { detailsOf, findingLines, isCostReport } from "./findings";
-import { offeredSection } from "./offers";
+import { offeredSections } from "./offers";
 import { entryNodeLines, homeLines, managedLines, recordLines, staticLines } from "./records";
 import { supportLines } from "./support";
 import { downgradeWarnings } from "./versionChanges";
@@ -185,13 +185,13 @@ export function previewReport(
   );
   const canCost = ({ type, kind }: PreviewedChange): boolean =>
     /^hcloud:(?!.*Firewall)/.test(type) ||
-    ["PersistentVolumeClaim", "Cluster", "Release", "StatefulSet"].includes(kind);
+    ["PersistentVolumeClaim", "Cluster", "Release", "StatefulSet", "ResourceQuota"].includes(kind);
   const others = findings.filter((finding) => !isCostReport(finding));
   const mandatory = others.filter(({ isMandatory }) => isMandatory);
   const advisory = others.filter(({ isMandatory }) => !isMandatory);
-  const offered = offeredSection(
+  const offered = offeredSections(
     mandatory.filter(({ foreign }) => !foreign).map(({ message }) => message),
-    policySection,
+    { [policyKey]: policySection, [allowancesKey]: settings?.hetznerVolumes ?? {} },
   );
   // An error ends the run before it has compared everything.
   const isCompared =
@@ -239,10 +239,9 @@ export function previewReport(
     ...section("Warnings", [...warnings, ...downgradeWarnings(preview.versions)]),
     ...section("Errors", errors),
     ...section("Rejected by the policy pack", findingLines(mandatory, withoutOffer)),
-    ...section(
-      `To allow it instead, ${Object.keys(policySection).length === 0 ? "add this section to" : "replace this section of"} Pulumi.${stack}.yaml`,
-      offered === "" ? [] : [offered],
-    ),
+    ...(offered
+      ? section(`To allow it instead, ${offered.instruction} Pulumi.${stack}.yaml`, [offered.text])
+      : []),
   ]
     .map(withoutDecrypted)
     .join("\n");

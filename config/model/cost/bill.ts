@@ -102,6 +102,14 @@ function linesFor(billable: Billable, table: PriceTable): readonly LineOrUnprice
       const item = `volume ${name} (${sizeGb} GB${remark === undefined ? "" : `, ${remark}`})`;
       return [lineFor(item, "storage", price, sizeGb)];
     }
+    case "allowance": {
+      const price = priceIn(table, table.volumeGb, undefined);
+      const { name, count, totalGiB, sizeGb } = billable;
+      const room = `${count} ${count === 1 ? "volume" : "volumes"} with ${totalGiB} GiB`;
+      return [
+        lineFor(`allowance of ${name} (${room}: up to ${sizeGb} GB)`, "storage", price, sizeGb),
+      ];
+    }
     case "snapshot": {
       const price = priceIn(table, table.snapshotGb, undefined);
       return [lineFor(`snapshot ${billable.name}`, "storage", price, billable.sizeGb)];

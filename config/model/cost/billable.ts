@@ -24,6 +24,14 @@ export type Billable =
       /** Shown after the size. */
       readonly remark?: string;
     }
+  /** Room for claims, with the billed size of its most expensive use. */
+  | {
+      readonly kind: "allowance";
+      readonly name: string;
+      readonly count: number;
+      readonly totalGiB: number;
+      readonly sizeGb: number;
+    }
   | { readonly kind: "snapshot"; readonly name: string; readonly sizeGb: number }
   | {
       readonly kind: "loadBalancer";

@@ -37,13 +37,13 @@ function setLimits(owner: Owner, { volumes, gib, euros }: Limits): void {
     "heavy-services-stay-at-home": "mandatory",
     "charts-are-known": "mandatory",
     "placement-is-checked": "mandatory",
-    "volumes-are-counted": "mandatory",
     "hetzner-volumes-are-capped": { maximumVolumes: volumes },
     "claims-per-site-are-bounded": { vpsGib: gib, homeVolumes: 100, homeGib: 10_000 },
   };
   const budget = { totalEuros: 1_000, vpsEuros: 1_000, storageEuros: euros };
   owner.edit((file) => {
     file.setIn(["config", "hybrid:policy"], { budget, rules });
+    file.setIn(["config", "hybrid:hetznerVolumes"], { default: { count: volumes, totalGiB: gib } });
   });
 }
 
@@ -55,6 +55,7 @@ const eurosIn = (summary: string): number =>
 const predictedParts = [
   /\d+ Hetzner volumes/,
   /(?<=volumes of site vps: are )\d+ with \d+ GiB/,
+  /\d+ volumes? of hcloud-volumes with \d+ GiB/,
   /^monthly cost of storage/,
   /(?<=(?:Deployment|StatefulSet) 'default\/)[\w-]+(?=': )/,
 ];

@@ -10,7 +10,7 @@ export const maximumVpsGib = 20;
 const smallestGb = 10;
 const eurosPerGb = hetznerPrices.volumeGb[0]?.price.amount ?? Number.NaN;
 
-/** Of the volumes at Hetzner. */
+/** Of the volumes at Hetzner. The namespace of the workloads has the same number and size as its allowance. */
 export interface Limits {
   readonly volumes: number;
   readonly gib: number;
@@ -36,8 +36,12 @@ const hetznerSizes = (workloads: readonly Workload[]): readonly number[] =>
     .filter(({ volumeSite }) => volumeSite === "vps")
     .flatMap(({ replicas, gib }) => Array.from({ length: replicas }, () => gib));
 
-export const storageEuros = (workloads: readonly Workload[]): number =>
-  eurosPerGb * sum(hetznerSizes(workloads).map((gib) => Math.max(gib, smallestGb)));
+/** The most expensive use of the allowance that the workloads need. */
+export function storageEuros(workloads: readonly Workload[]): number {
+  const sizes = hetznerSizes(workloads);
+  if (sizes.length === 0) return 0;
+  return eurosPerGb * (smallestGb * (sizes.length - 1) + Math.max(smallestGb, sum(sizes)));
+}
 
 /** The lowest limits that the workloads keep. */
 export function limitsFor(workloads: readonly Workload[]): Limits {
@@ -49,7 +53,11 @@ export function limitsFor(workloads: readonly Workload[]): Limits {
 /** Each violation as `<rule>: <workload or sum>`, sorted. */
 export function violationsOf(workloads: readonly Workload[], limits: Limits): readonly string[] {
   const { volumes, gib, euros } = limitsFor(workloads);
+  const isCovered = volumes <= limits.volumes && gib <= limits.gib;
   return [
+    ...(isCovered
+      ? []
+      : [`claims-have-an-allowance: ${volumes} volumes of hcloud-volumes with ${gib} GiB`]),
     ...workloads.flatMap((workload) =>
       brokenRules(workload).map((rule) => `${rule}: ${workload.name}`),
     ),

@@ -50,21 +50,23 @@ const chart =
     return [resource(`k8s.${type}`, workload.name, { ...args, values: valuesOf(workload, names) })];
   };
 
-const provisioners = { vps: "csi.hetzner.cloud", home: "csi.proxmox.sinextra.dev" } as const;
-
-/** The workload gets a class, and a Deployment also a claim. Their names are unknown in the preview. */
+/**
+ * A workload at home gets a class, and a Deployment gets a claim. Their names are unknown in the preview.
+ * A class of Hetzner cannot have a generated name.
+ */
 const withOutputs =
   (writer: Writer): Writer =>
   (workload, _names, index, place) => {
     const { name, kind, volumeSite } = workload;
     const variable = name.replaceAll("-", "_");
     const ownClass = resource("k8s.storage.v1.StorageClass", name, {
-      provisioner: provisioners[volumeSite],
+      provisioner: "csi.proxmox.sinextra.dev",
       reclaimPolicy: "Retain",
       volumeBindingMode: "WaitForFirstConsumer",
     });
-    const statements = [`const ${variable}_class = ${ownClass}`];
-    const ofClass = { storageClass: expression(`${variable}_class.metadata.name`) };
+    const isAtHome = volumeSite === "home";
+    const statements = isAtHome ? [`const ${variable}_class = ${ownClass}`] : [];
+    const ofClass = isAtHome ? { storageClass: expression(`${variable}_class.metadata.name`) } : {};
     if (kind === "StatefulSet") return [...statements, ...writer(workload, ofClass, index, place)];
     const claim = plainResource(name, claimOf(workload, ofClass));
     const ofClaim = { existingClaim: expression(`${variable}_claim.metadata.name`) };

@@ -57,6 +57,9 @@ export const unmirrored: Readonly<Record<string, readonly string[]>> = {
     ["load-balancers-are-served", "metadata-service-is-denied", "routes-have-no-other-records"],
   "Envoy's verdict also depends on the Services and on the other routes. Tenants have stricter policies, with the same cases.":
     ["routes-can-be-loaded"],
+  "Each cluster at Hetzner enforces it, with its own quotas and policies.": [
+    "claims-have-an-allowance",
+  ],
   "It adds up all volumes, or all costs.": [
     "hetzner-volumes-are-capped",
     "claims-per-site-are-bounded",

@@ -368,8 +368,6 @@ it("leaves a metrics-server in custom/ to its owner", async () => {
   const found = await packViolations(sections, [...requests, release], { withAdvice: true });
   expect(found.filter((one) => one.includes(name))).toEqual([
     expect.stringMatching(/^charts-are-known/),
-    expect.stringMatching(/^monthly-cost-is-shown[^]*at least/),
-    expect.stringMatching(/^volumes-are-counted/),
   ]);
 });
 

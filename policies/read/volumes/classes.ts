@@ -13,6 +13,7 @@ import {
   standardPlaces,
 } from "../programClaims";
 import { releaseOf } from "../releases";
+import { allowanceClasses } from "./allowances";
 
 /** `elsewhere` has no limit and no price, such as NFS. */
 export type Place = ClassPlace | "elsewhere";
@@ -73,11 +74,7 @@ function defaultClassOf(oldestFirst: readonly Declared[]): string | undefined {
   return [...defaults].at(-1);
 }
 
-/** @param ofHetzner the classes of Hetzner besides those of the program; by default `hcloud-volumes` */
-export function storageClassesOf(
-  resources: readonly ResourceValidationArgs[],
-  ofHetzner?: readonly string[],
-): StorageClasses {
+export function storageClassesOf(resources: readonly ResourceValidationArgs[]): StorageClasses {
   const sources = resources.filter((resource) => knownClasses(resource)?.length !== 0);
   // The owner's classes are created after ours.
   const declared = sources
@@ -85,10 +82,9 @@ export function storageClassesOf(
     .flatMap((resource) => knownClasses(resource) ?? []);
 
   const places = new Map<string, Place>(standardPlaces);
-  if (ofHetzner) places.set("hcloud-volumes", "elsewhere");
+  for (const name of allowanceClasses(resources) ?? []) places.set(name, "vps");
   for (const { name, place } of declared)
     places.set(name, place ?? places.get(name) ?? "elsewhere");
-  for (const name of ofHetzner ?? []) places.set(name, "vps");
 
   const hasHetznerDriver = declared.some(({ place }) => place === "vps");
   const createsCluster = resources.some(({ type }) => type === resourceType.hybridCluster);

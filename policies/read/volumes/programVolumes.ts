@@ -1,11 +1,6 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import type { CostItems } from "../../../config/model/cost/hetznerBillables";
-import { volumeGb } from "../../../config/model/cost/quantity";
-import { sum } from "../../../config/base/sum";
-import type { StatedVolumes } from "../../../config/sections/policy";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { valueAt } from "../../../config/base/values";
-import { stableSubject } from "../../engine/generatedNames";
+import { textOrEmpty, valueAt } from "../../../config/base/values";
 import { shownResource } from "../../engine/namedResource";
 import { collectUnknowns, known } from "../../engine/unknown";
 import { insideOf, isBundle, registeredChildren } from "../contents/inside";
@@ -17,54 +12,48 @@ import type { KubernetesObject } from "../kubernetesObjects";
 /* The one reader of claims, for the limits, the budget, the printed cost and the plan guard. */
 
 interface Origin {
-  /** Its name in messages and in `hybrid:policy.volumes`. */
+  /** Its name in messages and exemptions. */
   readonly subject: string;
   readonly resource: ResourceValidationArgs;
+  /** Undefined if this preview does not know it. */
+  readonly namespace: string | undefined;
 }
 
-export type Volumes = Origin & Request & { readonly place: Place };
+export type Volumes = Origin & Request & { readonly storageClass: string; readonly place: Place };
+
+/** Volumes that are not counted. */
+export interface OpenVolumes extends Origin, Doubt {
+  readonly object: KubernetesObject | undefined;
+  /** They can be at Hetzner. */
+  readonly canCost: boolean;
+}
 
 export interface ProgramVolumes {
   readonly counted: readonly Volumes[];
-  /** `canCost`: the volumes can be at Hetzner. */
-  readonly doubts: readonly (Origin & Doubt & { readonly canCost: boolean })[];
+  readonly doubts: readonly OpenVolumes[];
+  readonly hetznerClasses: readonly string[];
   /** Throws if a value is unknown in this preview. */
   readonly requireAll: () => void;
 }
 
-/** An entry of `hybrid:policy.volumes` lists the volumes of all objects of a chart. */
-function asOneIfStated(
-  subject: string,
-  all: readonly Requester[],
-  stated: readonly StatedVolumes[],
-): readonly Requester[] {
-  const doubts = all.flatMap((requester) => requester.doubts);
-  if (doubts.length === 0 || statedFor(subject, stated).length === 0) return all;
-  return [{ subject, doubts, requests: all.flatMap(({ requests }) => requests) }];
-}
-
-export const statedFor = (
-  subject: string,
-  stated: readonly StatedVolumes[],
-): readonly StatedVolumes[] =>
-  stated.filter(({ resource }) => stableSubject(resource) === stableSubject(subject));
-
 function requestersAt(
   resource: ResourceValidationArgs,
   resources: readonly ResourceValidationArgs[],
-  stated: readonly StatedVolumes[],
 ): readonly Requester[] {
   const { type, urn, props } = resource;
-  const inside = insideOf(resource);
-  if (inside) {
-    return asOneIfStated(inside.subject, requestersOf(resource).all, stated);
-  }
-  if (!isBundle(resource)) return requestersOf(resource).all;
+  if (insideOf(resource) || !isBundle(resource)) return requestersOf(resource).all;
   if (registeredChildren(urn, resources).length > 0) return [];
   const isRead = type === resourceType.chart || type.includes(":yaml");
   if (isRead && Object.keys(props).length > 0) return requestersOf(resource).all;
   const doubts = [{ reason: "its objects are unknown until the cluster exists" }];
   return [{ subject: shownResource(resource), requests: [], doubts }];
+}
+
+function namespaceOf({ object }: Requester, resource: ResourceValidationArgs): string | undefined {
+  const written = known(
+    () => object?.namespace ?? textOrEmpty(valueAt(resource.props, "namespace")),
+  );
+  return written && (written.value || "default");
 }
 
 function refersTo(volume: KubernetesObject, claim: KubernetesObject): boolean {
@@ -105,7 +94,7 @@ function adoptedBy(
 }
 
 type ProgramRequester = Origin & Requester;
-type Reading = Omit<ProgramVolumes, "requireAll">;
+type Reading = Pick<ProgramVolumes, "counted" | "doubts">;
 
 /** What decides on the volumes of a request, besides the request. */
 interface Surroundings {
@@ -118,7 +107,7 @@ const placeOfClass = (name: string | undefined, { places }: StorageClasses): Pla
 
 /** The doubts that matter to a limit or to the cost. */
 function openDoubts(
-  { subject, resource }: Origin,
+  { subject, resource, namespace, object }: ProgramRequester,
   doubts: readonly Doubt[],
   classes: StorageClasses,
 ): Reading["doubts"] {
@@ -126,13 +115,13 @@ function openDoubts(
     const place = placeOfClass(doubt.storageClass, classes);
     if (place === "elsewhere") return [];
     const canCost = place === undefined ? classes.canCost : place === "vps";
-    return { ...doubt, subject, resource, canCost };
+    return { ...doubt, subject, resource, namespace, object, canCost };
   });
 }
 
 /** Gives each request its class, its place and its number of new volumes. */
 function resolve(requester: ProgramRequester, { classes, requesters }: Surroundings): Reading {
-  const { subject, resource } = requester;
+  const { subject, resource, namespace } = requester;
   const counted: Volumes[] = [];
   const doubts = [...requester.doubts];
   for (const request of requester.requests) {
@@ -141,7 +130,7 @@ function resolve(requester: ProgramRequester, { classes, requesters }: Surroundi
 
     const storageClass = request.storageClass ?? classes.defaultClass;
     const place = placeOfClass(storageClass, classes);
-    if (place === undefined) {
+    if (storageClass === undefined || place === undefined) {
       const which = storageClass === undefined ? "the default" : "its";
       doubts.push({ reason: `the program does not create ${which} storage class` });
       continue;
@@ -150,81 +139,35 @@ function resolve(requester: ProgramRequester, { classes, requesters }: Surroundi
       doubts.push({ reason: "the size of a claim is unknown", storageClass, isOfSize: true });
     }
     const count = request.count - adoptedBy(requester, request, requesters);
-    if (count > 0) counted.push({ ...request, subject, resource, storageClass, place, count });
+    if (count > 0)
+      counted.push({ ...request, subject, resource, namespace, storageClass, place, count });
   }
   return { counted, doubts: openDoubts(requester, doubts, classes) };
 }
 
-/** The requester with its entries of `hybrid:policy.volumes` in place of its requests, unless they state too little. */
-function asStated(
-  requester: ProgramRequester,
-  entries: readonly StatedVolumes[],
-  { defaultClass }: StorageClasses,
-): ProgramRequester {
-  const withClass = requester.requests.filter(({ storageClass }) => storageClass !== undefined);
-  const requestedGib = sum(withClass.map(({ gib = 0 }) => gib));
-  const statedGib = sum(entries.map(({ count, sizeGiB = 0 }) => count * sizeGiB));
-  if (statedGib < requestedGib) {
-    return { ...requester, doubts: [{ reason: "it requests more than is stated" }] };
-  }
-  const requests = entries
-    .filter(({ count }) => count > 0)
-    .map(({ count, sizeGiB, storageClass = defaultClass }): Request => ({
-      name: "",
-      count,
-      gib: sizeGiB,
-      storageClass,
-    }));
-  return { ...requester, requests, doubts: [] };
-}
-
-/**
- * The volumes that Kubernetes creates for a program.
- *
- * @param stated they replace the reading of a subject that is in doubt
- * @param ofHetzner the classes of Hetzner besides those of the program
- */
-export function programVolumes(
-  resources: readonly ResourceValidationArgs[],
-  stated: readonly StatedVolumes[],
-  ofHetzner?: readonly string[],
-): ProgramVolumes {
-  const classes = storageClassesOf(resources, ofHetzner);
+/** The volumes that Kubernetes creates for a program. */
+export function programVolumes(resources: readonly ResourceValidationArgs[]): ProgramVolumes {
+  const classes = storageClassesOf(resources);
   const requesters = withPatches(
     resources.flatMap((resource) =>
-      requestersAt(resource, resources, stated).map((requester) => ({ ...requester, resource })),
+      requestersAt(resource, resources).map((requester) => ({
+        ...requester,
+        resource,
+        namespace: namespaceOf(requester, resource),
+      })),
     ),
   );
-  const readings = requesters.map((requester) => {
-    const reading = resolve(requester, { classes, requesters });
-    const entries = statedFor(requester.subject, stated);
-    if (reading.doubts.length === 0 || entries.length === 0) return reading;
-    return resolve(asStated(requester, entries, classes), { classes, requesters });
-  });
+  const readings = requesters.map((requester) => resolve(requester, { classes, requesters }));
   const counted = readings.flatMap((reading) => reading.counted);
   const doubts = readings.flatMap((reading) => reading.doubts);
+  const hetznerClasses = [...classes.places].flatMap(([name, place]) =>
+    place === "vps" ? name : [],
+  );
   const requireAll = (): void => {
     collectUnknowns([
       classes.requireAll,
       ...doubts.map(({ resource }) => requestersOf(resource).requireAll),
     ]);
   };
-  return { counted, doubts, requireAll };
-}
-
-function costItemsOf({ resource, count, gib }: Volumes): CostItems {
-  const name = count === 1 ? `of ${resource.name}` : `of ${resource.name} ×${count}`;
-  const sizeGb = gib === undefined ? undefined : volumeGb(`${Math.ceil(gib)}Gi`);
-  if (sizeGb === undefined) return { billables: [], unknown: [`size of the volume ${name}`] };
-  return { billables: [{ kind: "volume", name, sizeGb: sizeGb * count }], unknown: [] };
-}
-
-/** The items of the bill for the volumes at Hetzner. */
-export function volumeCosts({ counted, doubts }: Reading): readonly CostItems[] {
-  const atHetzner = counted.filter(({ place }) => place === "vps");
-  // A volume without a size has an item of its own.
-  const uncounted = doubts
-    .filter(({ canCost, isOfSize }) => canCost && !isOfSize)
-    .map(({ resource }) => `volumes that ${resource.name} may claim`);
-  return [...atHetzner.map(costItemsOf), { billables: [], unknown: [...new Set(uncounted)] }];
+  return { counted, doubts, hetznerClasses, requireAll };
 }

@@ -12,7 +12,7 @@ import { unreadInObject, unreadInResource } from "../unreadSources";
 import { type ClaimSpec, eachWorkload, manifestWorkloads, specOfClaim } from "../workloads";
 
 /** Equal claims. */
-export interface Request extends Pick<ClaimSpec, "name" | "count"> {
+export interface Request extends Pick<ClaimSpec, "name" | "count" | "isEphemeral"> {
   /** Undefined for the default class. */
   readonly storageClass: string | undefined;
   /** Of one claim; undefined if it is unknown. */
@@ -44,10 +44,11 @@ export const isChange = ({ object }: Requester): boolean =>
 
 function addClaims({ requests, doubts }: Requester, claims: readonly ClaimSpec[]): void {
   collectUnknowns(
-    claims.map(({ name, spec, count, isEphemeral }) => () => {
+    claims.map(({ name, spec, count, isEphemeral = false }) => () => {
       const storageClass = requestedClass(spec);
       if (storageClass === "" || count === 0) return;
-      requests.push({ name, count, storageClass, gib: known(() => gibOf(spec))?.value });
+      const gib = known(() => gibOf(spec))?.value;
+      requests.push({ name, count, storageClass, gib, isEphemeral });
       if (isEphemeral) doubts.push({ reason: "each new pod gets another volume", storageClass });
     }),
   );
@@ -56,7 +57,7 @@ function addClaims({ requests, doubts }: Requester, claims: readonly ClaimSpec[]
 /** Reads a value below a map of a chart's values; undefined if it is unknown. */
 type MapReader = (...keys: readonly string[]) => unknown;
 
-/** The ends of the paths at which charts and operators describe a claim. */
+/** The ends of the paths at which charts describe a claim. */
 const claimPath = /(persistence|persistentVolume|Storage|ClaimTemplates?(\.\d+)?\.spec)$/;
 const typesWithoutClaim = ["emptyDir", "hostPath", "nfs"];
 
@@ -89,15 +90,11 @@ function guessedRequest(
 }
 
 /**
- * Finds claims by the keys that most charts and operators use.
+ * Finds claims in the values of a chart that is not rendered, by the keys that most charts use.
  *
  * @param counted the paths of claims that are read already
  */
-function addGuesses(
-  { requests }: Requester,
-  value: unknown,
-  counted: readonly string[] = [],
-): void {
+function addGuesses({ requests }: Requester, value: unknown, counted: readonly string[]): void {
   const globalClasses = ["storageClass", "defaultStorageClass"].map(
     (key) => known(() => valueAt(value, "global", key))?.value,
   );
@@ -109,15 +106,6 @@ function addGuesses(
     if (request !== undefined) requests.push(request);
     return true;
   });
-}
-
-/** The namespace of a tenant states its storage in annotations. "" for any other object. */
-function tenantSetting(
-  { kind, object }: KubernetesObject,
-  key: "storage" | "storage-class",
-): string {
-  if (kind !== "Namespace") return "";
-  return textOrEmpty(valueAt(object, "metadata", "annotations", `hybrid.cluster/${key}`));
 }
 
 function claimsOf(manifest: KubernetesObject): readonly ClaimSpec[] {
@@ -132,15 +120,9 @@ function claimsOf(manifest: KubernetesObject): readonly ClaimSpec[] {
 /** @throws for an unknown value, after it has added all that is known */
 export function addObject(to: Requester, manifest: KubernetesObject): void {
   const reason = unreadInObject(manifest);
-  if (reason === undefined) {
-    addClaims(to, claimsOf(manifest));
-    return;
-  }
-  const mayHaveVolumes = tenantSetting(manifest, "storage") !== "0Gi";
-  if (mayHaveVolumes) {
-    to.doubts.push({ reason, storageClass: tenantSetting(manifest, "storage-class") || undefined });
-  }
-  addGuesses(to, valueAt(manifest.object, "spec"));
+  if (reason === undefined) addClaims(to, claimsOf(manifest));
+  // The namespace of a tenant has an allowance, and claims nothing itself.
+  else if (manifest.kind !== "Namespace") to.doubts.push({ reason });
 }
 
 const parentPath = (path: string): string => path.replace(/\.[^.]+$/, "");

@@ -1,5 +1,6 @@
 import type { Billable } from "../../../config/model/cost/billable";
 import { missingPrices, type OwnCosts, ownersBill } from "../../../config/model/cost/ownersBill";
+import { missingAllowances } from "../../read/volumes/coverage";
 import { moveHome } from "../../read/volumes/attachable";
 import { type Bill, totalEuros } from "../../../config/model/cost/bill";
 import {
@@ -84,11 +85,14 @@ function checkBudgets(
     exceeded.map(({ eurosOf, budget }) => [budget, Math.ceil(eurosOf(bill))]),
   );
   const atLeast = isWholeCost(cost) ? "" : "at least ";
+  const isIfStated =
+    exceeded.length > 0 && missingAllowances(program.inputs, cost.volumes).length > 0;
+  const condition = isIfStated ? " with the allowances that the claims need" : "";
   for (const part of exceeded) {
     const isOfStorage = part.budget === "storageBudgetEuros";
     report({
       subject: part.subject,
-      actual: `is ${atLeast}${shownEuros(roundedSum(part.eurosOf(bill), settings[part.budget]))} EUR`,
+      actual: `is ${atLeast}${shownEuros(roundedSum(part.eurosOf(bill), settings[part.budget]))} EUR${condition}`,
       expected: `${shownEuros(settings[part.budget])} EUR at most`,
       allowedBy,
       fix: isOfStorage ? `${moveHome(program.inputs)}request smaller or fewer volumes.` : undefined,
@@ -96,7 +100,7 @@ function checkBudgets(
   }
 }
 
-/** Throws for the costs that only the update knows. `volumes-are-counted` names what the update cannot count either. */
+/** Throws for the costs that only the update knows. */
 function requireKnownCosts({ volumes }: ProgramCost, program: Program, settings: Budgets): void {
   const doubts = volumes.doubts.filter(({ isPending }) => isPending);
   const pending = programCost(program, settings, { ...volumes, doubts }).unknown;

@@ -2,12 +2,12 @@ import { sum } from "../../../config/base/sum";
 import { attachmentLimit } from "../../../config/model/storage/volumeAttachments";
 import type { ClassPlace } from "../../read/programClaims";
 import { attachable, moreAttachments, moveHome } from "../../read/volumes/attachable";
+import { hetznerUse } from "../../read/volumes/coverage";
 import {
   programVolumes,
   type ProgramVolumes,
   type Volumes,
 } from "../../read/volumes/programVolumes";
-import { currentStack } from "../../engine/currentStack";
 import { contentRule } from "../../engine/contentRule";
 import { collectUnknowns, unchecked } from "../../engine/unknown";
 import type { Program, Report } from "../../engine/rule";
@@ -36,6 +36,26 @@ function usageOf(claims: readonly Volumes[]): Usage {
   return {
     volumes: sum(claims.map(countOf)),
     gib: sum(claims.map((claim) => countOf(claim) * (claim.gib ?? 0))),
+  };
+}
+
+/** `isOpen`: the cluster can get more than that. */
+function usageAt(
+  place: ClassPlace,
+  volumes: ProgramVolumes,
+  { inputs }: Program,
+): Usage & { readonly isOpen: boolean } {
+  const hasDoubts = volumes.doubts.length > 0;
+  if (place !== "vps") {
+    const claims = volumes.counted.filter((claim) => claim.place === place);
+    return { ...usageOf(claims), isOpen: hasDoubts };
+  }
+  const { allowances, claims, isEnforced } = hetznerUse(inputs, volumes);
+  const uncovered = usageOf(claims);
+  return {
+    volumes: uncovered.volumes + sum(allowances.map(({ count }) => count)),
+    gib: uncovered.gib + sum(allowances.map(({ totalGiB }) => totalGiB)),
+    isOpen: hasDoubts && !isEnforced,
   };
 }
 
@@ -78,11 +98,10 @@ function checkPlace(
   program: Program,
   report: Report,
 ): void {
-  const claims = volumes.counted.filter((claim) => claim.place === place);
-  const usage = usageOf(claims);
+  const usage = usageAt(place, volumes, program);
   const limits = limitsAt(place, settings, usage, program);
   if (!exceeds(usage, limits)) return;
-  const atLeast = volumes.doubts.length > 0 ? "at least " : "";
+  const atLeast = usage.isOpen ? "at least " : "";
   report({
     subject: subjects[place],
     actual: `are ${atLeast}${usage.volumes} with ${usage.gib} GiB in all`,
@@ -105,7 +124,7 @@ export const claimsPerSiteAreBounded = contentRule(
         anyNumber,
         "Volumes of Hetzner's classes. By default, only `hetzner-volumes-are-capped` counts them.",
       ),
-      vpsGib: limit(30, "What they ask for together, in GiB."),
+      vpsGib: limit(30, "The size of all allowances together, in GiB."),
       homeVolumes: limit(
         anyNumber,
         "Volumes of Proxmox' classes and of `machine-volumes`. By default, as many as the nodes at home attach.",
@@ -116,7 +135,7 @@ export const claimsPerSiteAreBounded = contentRule(
     },
   },
   (program, settings, report) => {
-    const volumes = programVolumes(program.inputs, currentStack().statedVolumes);
+    const volumes = programVolumes(program.inputs);
     const unsized = volumes.counted.filter(
       ({ gib, place }) => gib === undefined && place !== "elsewhere",
     );

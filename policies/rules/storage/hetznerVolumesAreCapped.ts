@@ -10,7 +10,7 @@ import { shownResource } from "../../engine/namedResource";
 import { programInputs } from "../../engine/program";
 import { type Report, resourceRule, type Settings } from "../../engine/rule";
 import { isOpaqueRelease } from "../../read/contents/sources";
-import { aboveCap, hetznerVolumes, storageClasses } from "../../read/hetznerVolumes";
+import { aboveCap, hetznerVolumes } from "../../read/hetznerVolumes";
 import { attachable, moreAttachments, moveHome } from "../../read/volumes/attachable";
 import { requestersOf } from "../../read/volumes/requests";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
@@ -19,15 +19,14 @@ const texts = {
   name: "hetzner-volumes-are-capped",
   description: "The number of Hetzner volumes stays within its limit, which is three by default.",
   severity: "high",
-  remediationSteps: "remove a volume that you do not need.",
+  remediationSteps: "remove a volume that you do not need, or lower an allowance.",
   thresholds: {
     maximumVolumes: {
       type: "integer",
       minimum: 0,
       default: defaultVolumeCap,
-      description: "Hetzner volumes a program may ask for.",
+      description: "Hetzner volumes of the program and of all allowances.",
     },
-    storageClasses,
   },
 } as const;
 

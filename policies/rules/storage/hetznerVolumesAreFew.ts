@@ -1,6 +1,6 @@
 import { contentRule } from "../../engine/contentRule";
 import { shownResource } from "../../engine/namedResource";
-import { aboveCap, hetznerVolumes, storageClasses } from "../../read/hetznerVolumes";
+import { aboveCap, hetznerVolumes } from "../../read/hetznerVolumes";
 
 /** Warns before `hetzner-volumes-are-capped` refuses. */
 export const hetznerVolumesAreFew = contentRule(
@@ -17,7 +17,6 @@ export const hetznerVolumesAreFew = contentRule(
         default: 2,
         description: "Hetzner volumes above which the rule warns.",
       },
-      storageClasses,
     },
   },
   ({ inputs }, settings, report) => {

@@ -228,6 +228,24 @@ describe("the report of a preview", () => {
     });
   });
 
+  it("ends with the whole section of allowances, beside the settings that they need", () => {
+    const room = (count: number) => ({ count, totalGiB: 10 * count });
+    const offers = [
+      offerLine({ team: room(4) }, "hybrid:hetznerVolumes"),
+      offerLine({ budget: { storageEuros: 5 } }),
+    ];
+    const log = offers.map((offer) =>
+      JSON.stringify(finding("host", "mandatory", `A rule.\nFix: no.${offer}`)),
+    );
+    const stack = settings({ hetznerVolumes: { team: room(1), other: room(1) } });
+    const report = previewReport("prod", readEvents(log.join("\n")), {}, [], stack);
+    const [, sections = ""] = report.split("add or replace these sections in Pulumi.prod.yaml\n");
+    expect(parse(sections)).toEqual({
+      "hybrid:hetznerVolumes": { team: room(4), other: room(1) },
+      "hybrid:policy": { budget: { storageEuros: 5 } },
+    });
+  });
+
   it("adds the offered exemptions to those of the stack file, and renews an expired one", () => {
     const item = (resource: string, expires: string) => ({ rule: "host", resource, expires });
     const log = ["b", "c", "c"].map((resource) => {

@@ -52,6 +52,7 @@ const server = (serverType: string): Subject => ({
 
 /** Faults that cost money. */
 export const costFaults: Readonly<Record<string, Mutation>> = {
+  "claims-have-an-allowance": all(added(claim("more")), added(set(1))),
   "hetzner-volumes-are-capped": tooMany(4),
   "hetzner-volumes-are-few": tooMany(3),
   "monthly-cost-is-within-budget": all(

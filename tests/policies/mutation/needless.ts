@@ -28,7 +28,7 @@ const needless: readonly NeedlessRead[] = [
     why: "which classes there are is read for their site; rules about classes say what they lack",
   },
   {
-    rule: /^(?!claims-per-site|claims-keep-agreed|volumes-are-counted)/,
+    rule: /^(?!claims-per-site|claims-keep-agreed)/,
     kind: /:PersistentVolumeClaim inputs spec\.resources| inputs (spec\.s|values\.server\.dataS)torage\.size$/,
     why: "these volumes are not at Hetzner, and the rules about sizes say what they lack",
   },
@@ -38,9 +38,9 @@ const needless: readonly NeedlessRead[] = [
     why: "the class in the spec counts until the update knows the former annotation for it",
   },
   {
-    rule: /^(hetzner-volumes-|claims-per-site)/,
+    rule: /^(hetzner-volumes-|claims-per-site|claims-have)/,
     kind: /:GatewayClassPatch inputs spec$/,
-    why: "a GatewayClass has no volumes, and volumes-are-counted names each unknown patch",
+    why: "a GatewayClass has no volumes",
   },
   {
     rule: /^secrets-come-from-components$/,

@@ -30,7 +30,6 @@ export const packFaults: Readonly<Record<string, Mutation>> = {
       },
     ],
   ),
-  "volumes-are-counted": added(release("not-in-the-catalogue")),
   "placement-is-checked": added(release("reloader", {}, { postrender: "./move.sh" })),
   "unchecked-values-are-listed": all(
     output(ofType("TalosNode"), "address", unknown),

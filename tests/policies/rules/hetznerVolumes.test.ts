@@ -205,7 +205,7 @@ describe("hetzner-volumes-are-capped", () => {
         of: "claims",
         items: [
           { kind: "PersistentVolumeClaim", spec },
-          { apiVersion: "example.org/v1", kind: "X", spec },
+          { apiVersion: "v1", kind: "PersistentVolumeClaim", spec },
         ],
         count: 2,
       },
@@ -277,14 +277,6 @@ describe("hetzner-volumes-are-capped", () => {
     const verdict = await violationsOf(hetznerVolumesAreCapped, [chart], { maximumVolumes: 0 });
 
     expect(verdict).toMatchObject({ violations: [over(chart, 1, 0)], unchecked: [] });
-  });
-
-  it("uses the configured classes", async () => {
-    const config = { storageClasses: ["fast"], maximumVolumes: 0 };
-    const subjects = [claim("a", hetzner), claim("b", "fast")];
-    const { violations } = await violationsOf(hetznerVolumesAreCapped, subjects, config);
-
-    expect(violations).toEqual([over(claim("b"), 1, 0)]);
   });
 });
 
