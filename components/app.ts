@@ -15,6 +15,8 @@ import type { Settings } from "../config/sections/settings";
 import { valueAt } from "../config/base/values";
 import { placementOf } from "../config/model/nodes/placement";
 import { scalesToZero } from "../config/model/apps/scaleToZero";
+import { appAllowances } from "../config/model/storage/allowances";
+import { appVolumesLabel } from "../config/model/storage/allowanceAdmission";
 import { appConfiguration } from "./apps/configuration";
 import { allDeclared, declarationsOf } from "./routing/declarations";
 import { appCronJob, appDeployment } from "./apps/deployment";
@@ -122,9 +124,11 @@ export class App extends pulumi.ComponentResource {
 
     // What its pods need: volumes, files and secrets.
     const hasClaimBackups = settings.backup !== undefined && backupServer !== undefined;
+    const { allowVolumes } = declarationsOf(settings);
+    const quotas = allowVolumes ? orRefuse(() => appAllowances(app).map(allowVolumes)) : [];
     const needs: pulumi.Resource[] = [
       namespace,
-      ...volumeClaims(name, app, inNamespace, hasClaimBackups),
+      ...volumeClaims(name, app, { ...child, dependsOn: [namespace, ...quotas] }, hasClaimBackups),
     ];
     if (app.gpu === true) needs.push(gpuRuntime(name, app, inNamespace));
     needs.push(...appShareClaims(name, app, hasClaimBackups, inNamespace));
@@ -218,6 +222,7 @@ function createNamespace(
     ...readsSecretsLabel,
     "pod-security.kubernetes.io/enforce": namespaceSecurity(app),
     ...(isHomeOnly(app) && { [homeAccessLabel.key]: homeAccessLabel.value }),
+    ...(appAllowances(app).length > 0 && { [appVolumesLabel]: "true" }),
   };
   const namespace = new k8s.core.v1.Namespace(
     name,

@@ -8,6 +8,7 @@ import { orRefuse } from "../config/problems/refusal";
 import type { Role, Settings, Site } from "../config/sections/settings";
 import { isValidated } from "../config/settingsInCode";
 import { namespace } from "../config/file/stackKeys";
+import { HetznerAllowances } from "./platform/hetznerAllowances";
 import { clusterAccess } from "./members/access";
 import {
   type ClusterSecrets,
@@ -65,7 +66,7 @@ export class HybridCluster extends pulumi.ComponentResource {
   public readonly kubernetes: k8s.Provider;
   /** Cilium and the Gateway API. */
   public readonly network: ClusterNetwork;
-  /** Network, storage and cert-manager, which workloads depend on. */
+  /** Network, storage with its allowances, and cert-manager, which workloads depend on. */
   public readonly platform: readonly pulumi.Resource[];
   // Private, so that a cluster among the stack outputs does not export them.
   readonly #args: CompletedCluster;
@@ -111,14 +112,21 @@ export class HybridCluster extends pulumi.ComponentResource {
     this.network = createNetwork(name, args, this.mtu, configurations, inCluster);
     if (inputs.hasGateway !== false) sharedGateway(`${name}-network`, { cluster: this });
     const { podNetwork } = this.network;
+    const { policies = [], quotas = [] } = hasVendor(settings, "hetzner")
+      ? new HetznerAllowances(
+          `${name}-allowances`,
+          { settings, dependsOn: configurations },
+          inCluster,
+        )
+      : {};
     const storage = new ClusterStorage(
       `${name}-storage`,
-      { settings, hcloudToken: args.hcloudCsiToken, dependsOn: podNetwork },
+      { settings, hcloudToken: args.hcloudCsiToken, dependsOn: [...podNetwork, ...policies] },
       inCluster,
     );
     const certManager = createCertManager(name, settings, podNetwork, inCluster);
     const runtimes = createRuntimes(name, settings, { ...inCluster, dependsOn: configurations });
-    this.platform = [...podNetwork, storage, certManager, ...runtimes];
+    this.platform = [...podNetwork, storage, ...quotas, certManager, ...runtimes];
 
     this.registerOutputs({ mtu: this.mtu });
   }

@@ -57,6 +57,7 @@ export function desiredOf(store: Store, vendors: readonly MachineVendor[]): Desi
       podCidr,
       etcdHasQuorum: margin >= 0,
       ...(serviceAccountIssuer !== undefined && { serviceAccountIssuer }),
+      admissionPlugins: admissionPluginsOf(records),
       bootstrapId,
     },
     apiAddresses: machines
@@ -72,6 +73,13 @@ export function desiredOf(store: Store, vendors: readonly MachineVendor[]): Desi
     ],
     nodes: nodesOf(records, clusterId),
   };
+}
+
+/** The lab has one API server. It has the admission configuration of the first member of etcd that runs. */
+export function admissionPluginsOf({ clusters, machines }: Records): readonly object[] | undefined {
+  const [[, cluster] = []] = clusters.entries();
+  const member = cluster?.members.find(({ isAlive }) => isAlive);
+  return member && machines.get(member.machineId)?.running.admissionPlugins;
 }
 
 /** Whether the operator can connect to a port. The lab listens only on such ports. */

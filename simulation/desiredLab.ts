@@ -13,6 +13,8 @@ export interface DesiredCluster {
   readonly etcdHasQuorum: boolean;
   /** `iss` of service account tokens; default: that of the API server. */
   readonly serviceAccountIssuer?: string;
+  /** The entries of the admission configuration; default: those of Talos. A change restarts the control plane. */
+  readonly admissionPlugins?: readonly object[] | undefined;
   /** New for each bootstrap. Each bootstrap starts with an empty etcd. */
   readonly bootstrapId: string;
 }

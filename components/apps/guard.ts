@@ -14,6 +14,8 @@ import {
   takeoverProblems,
   volumeProblems,
 } from "../../config/deployed/apps/changes";
+import { keptClaimProblems } from "../../config/deployed/apps/keptClaims";
+import { platformAllowances } from "../../config/model/storage/allowances";
 import { eachPort, portText, publicPortsOf } from "../../config/model/apps/ports";
 import { type App, featureHostnames } from "../../config/model/apps/apps";
 import { covers, tenantListenersOf } from "../../config/model/network/gatewayListeners";
@@ -112,7 +114,13 @@ async function checkApps(settings: Settings, refusesOnlyData = false): Promise<v
   // The replacement of a node changes no application.
   const ofData = (
     replacedNode() === undefined
-      ? [...volumeProblems(deployed, entries, settings), ...takeoverProblems(deployed, entries)]
+      ? [
+          ...volumeProblems(deployed, entries, settings),
+          ...takeoverProblems(deployed, entries),
+          ...(isRestore()
+            ? []
+            : keptClaimProblems(deployed, entries, platformAllowances(settings))),
+        ]
       : []
   ).map(named);
   const found = inCode.length > 0 ? checks.flatMap((check) => check(all)) : [];

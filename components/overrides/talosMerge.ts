@@ -24,7 +24,7 @@ export function generatedDocument({ cluster }: Settings, { role }: NodeSettings)
     etcd: { ca: key },
     apiServer: {
       ...image("apiServer"),
-      admissionControl: new Described("Pod Security admission"),
+      admissionControl: [{ name: "PodSecurity" }],
     },
     controllerManager: image("controllerManager"),
     scheduler: image("scheduler"),

@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { AppInCode } from "../../config/model/apps/inCode";
 import { resolvedAppsOf, withResolvedApps } from "../../config/model/apps/resolved";
+import type { Allowance } from "../../config/model/storage/allowances";
 import type { AppSettings } from "../../config/sections/app";
 import type { Settings } from "../../config/sections/settings";
 import { ofCluster } from "../run/ofCluster";
@@ -43,6 +44,8 @@ export interface Declarations {
   listeners?: readonly string[];
   /** Dependencies of the pods that use the home resolver. Undefined if the program does not call `homeAccess`. */
   homeResolver?: Promise<pulumi.Resource[]>;
+  /** Gives an application its allowance of volumes, and returns the quota. Undefined without Hetzner. */
+  allowVolumes?: (allowance: Allowance) => pulumi.Resource;
   /** Result of the owner's code; a promise if that code is asynchronous. */
   ownCode?: unknown;
   /** Rejects if the applications must not be deployed. */

@@ -1,5 +1,7 @@
 import type { NodeSettings, Settings } from "../../config/sections/settings";
 import { runsWorkloads } from "../../config/model/nodes/topology";
+import { hetznerClassesOf } from "../../config/model/storage/allowances";
+import { limitedClaimsPlugin } from "../../config/model/storage/allowanceAdmission";
 import { apiUrl } from "../certificates/kubeconfig";
 import { kubePrismPort } from "./machine";
 
@@ -24,6 +26,7 @@ export interface ClusterPatch {
       readonly extraArgs: Readonly<
         Record<"service-account-issuer" | "api-audiences" | "enable-aggregator-routing", string>
       >;
+      readonly admissionControl?: readonly ReturnType<typeof limitedClaimsPlugin>[];
     };
     readonly etcd?: {
       readonly extraArgs: Readonly<Record<"heartbeat-interval" | "election-timeout", string>>;
@@ -68,9 +71,11 @@ export function endpointDocument(address: string): EndpointDocument {
 
 /** Cluster network and discovery of each node, and the Kubernetes components of a control plane. */
 export function clusterPatch(
-  { cluster, network }: Pick<Settings, "cluster" | "network">,
+  settings: Pick<Settings, "cluster" | "network" | "nodes" | "helmValues" | "hetznerVolumes">,
   node: NodeSettings,
 ): ClusterPatch {
+  const { cluster, network } = settings;
+  const hetznerClasses = hetznerClassesOf(settings);
   const { heartbeatMilliseconds, electionMilliseconds } = cluster.etcd;
   const { discoveryEndpoint: endpoint } = cluster;
   return {
@@ -102,6 +107,10 @@ export function clusterPatch(
             // for host processes until its agent restarts (cilium#48420).
             "enable-aggregator-routing": "true",
           },
+          // Talos merges this list by name, so its own entry for Pod Security stays.
+          ...(hetznerClasses.length > 0 && {
+            admissionControl: [limitedClaimsPlugin(hetznerClasses)],
+          }),
         },
         etcd: {
           extraArgs: {

@@ -3,5 +3,5 @@ image: ""
 # The Secret with its variables.
 existingSecret: ""
 nodeSelector: {}
-# On a VPS: hcloud-volumes.
+# On a VPS: hcloud-volumes, with an entry for the namespace in hybrid:hetznerVolumes.
 storageClass: proxmox

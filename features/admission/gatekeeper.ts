@@ -3,7 +3,7 @@ import { placementOf } from "../../config/model/nodes/placement";
 import type { CoreSettings } from "../../config/sections/settings";
 import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { gatekeeper } from "./chart";
-import { cel, namedExpressions } from "./policy";
+import { cel, namedExpressions } from "../../config/base/kubernetes/admissionPolicy";
 import { hasClusterRights, hasController, isNotFromProgram } from "./rule";
 import { nameLabel, type Scope } from "./scope";
 import {

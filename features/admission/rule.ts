@@ -1,7 +1,7 @@
 import type { PlannedObject } from "../../config/model/features/plan";
 import { fieldManager } from "../../config/base/kubernetes/fieldManager";
 import { tenantLabel } from "../../config/base/kubernetes/tenantLabel";
-import { admissionPolicy, cel, type Resources } from "./policy";
+import { admissionPolicy, cel, type Resources } from "../../config/base/kubernetes/admissionPolicy";
 import { nameLabel, type Scope, warningIn } from "./scope";
 import { containersOf, isNotFromKubernetes, knativeConditions, podTemplateOf } from "./workloads";
 

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { NotYet, type Wait } from "../../cli/base/wait";
 import type { Cluster } from "../../cli/stack/cluster/cluster";
 import { type JsonObject, mergeJson, objectAt, objectsAt, textAt } from "../../config/base/json";
-import { admissionPolicy, cel } from "./policy";
+import { admissionPolicy, cel } from "../../config/base/kubernetes/admissionPolicy";
 import { hasClusterRights, hasController, isNotFromProgram } from "./rule";
 import { nameLabel } from "./scope";
 

@@ -1,5 +1,5 @@
 import { servingNamespace } from "../../config/model/apps/scaleToZero";
-import type { Resources } from "./policy";
+import type { Resources } from "../../config/base/kubernetes/admissionPolicy";
 
 /** Pods, and every kind with a pod template. A policy may name a kind that is not installed. */
 export const workloadResources: readonly Resources[] = [

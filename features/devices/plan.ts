@@ -8,7 +8,7 @@ import { deviceDomain } from "../../config/model/nodes/labels";
 import { isUntainted } from "../../config/model/nodes/topology";
 import type { CoreSettings } from "../../config/sections/settings";
 import { onSite } from "../../config/base/kubernetes/siteLabel";
-import { admissionPolicy, cel } from "../admission/policy";
+import { admissionPolicy, cel } from "../../config/base/kubernetes/admissionPolicy";
 import { containersOf } from "../admission/workloads";
 import { type DeviceKeys, type Devices, namespace } from "./schema";
 

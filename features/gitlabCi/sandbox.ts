@@ -1,5 +1,5 @@
 import type { PlannedObject } from "../../config/model/features/plan";
-import { admissionPolicy, cel } from "../admission/policy";
+import { admissionPolicy, cel } from "../../config/base/kubernetes/admissionPolicy";
 import { containersOf } from "../admission/workloads";
 import { jobsNamespace } from "./schema";
 

@@ -1,5 +1,5 @@
 import type { PlannedObject } from "../../config/model/features/plan";
-import { admissionPolicy, cel } from "../admission/policy";
+import { admissionPolicy, cel } from "../../config/base/kubernetes/admissionPolicy";
 import { annotationCel, isOwnHostnameCel, tenantLabel } from "../tenants/requests";
 import { namespace } from "./chart";
 import { group, type Kind, pluralOf } from "./kinds/kind";

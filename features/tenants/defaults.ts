@@ -7,7 +7,7 @@ import {
 } from "../../config/model/network/gatewayListeners";
 import { siteLabelKey } from "../../config/base/kubernetes/siteLabel";
 import { tenantBackupClass, tenantPriorityClass } from "../../config/base/kubernetes/tenantLabel";
-import { cel } from "../admission/policy";
+import { cel } from "../../config/base/kubernetes/admissionPolicy";
 import { add, mutation } from "./mutation";
 import type { StorageClasses } from "./namespace";
 import { annotationCel, matchesCel, tenantLabel } from "./requests";

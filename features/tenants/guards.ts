@@ -1,11 +1,17 @@
 import { backupMark } from "../../config/model/cluster/claimBackups";
 import type { PlannedObject } from "../../config/model/features/plan";
+import { isFromAllowanceManager } from "../../config/model/storage/allowanceQuota";
 import { highestWeight } from "../../config/base/kubernetes/routeWeight";
 import { visitorAddress } from "../../config/base/kubernetes/visitorHeaders";
 import { gatewayName, gatewayNamespace } from "../../config/model/network/gatewayListeners";
 import { siteLabelKey } from "../../config/base/kubernetes/siteLabel";
 import { tenantBackupClass } from "../../config/base/kubernetes/tenantLabel";
-import { type AdmissionPolicy, admissionPolicy, cel, type Refusal } from "../admission/policy";
+import {
+  type AdmissionPolicy,
+  admissionPolicy,
+  cel,
+  type Refusal,
+} from "../../config/base/kubernetes/admissionPolicy";
 import { changesPods, workloadResources, workloadVariables } from "../admission/workloads";
 import { parentsCel, priorityClass } from "./defaults";
 import { releasedPrefix } from "./releasedVolumes";
@@ -145,6 +151,8 @@ const claims: AdmissionPolicy = {
   name: "claims",
   resources: [{ group: "", resources: ["persistentvolumeclaims"] }],
   operations: ["CREATE", "UPDATE"],
+  // The test of a backup claims another class.
+  conditions: { isNotFromCommand: `!(${isFromAllowanceManager})` },
   variables: { class: annotationCel("storageClass") },
   refusals: [
     {

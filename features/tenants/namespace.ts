@@ -14,6 +14,7 @@ import {
 } from "../../config/base/kubernetes/networkRules";
 import { isHomeOnly } from "../../config/model/network/homeAccess";
 import { placementOf } from "../../config/model/nodes/placement";
+import { classLimits } from "../../config/model/storage/allowanceQuota";
 import { volumeClassOf } from "../../config/model/storage/volumeClasses";
 import type { CoreSettings, Site } from "../../config/sections/settings";
 import { tenantBackupClass } from "../../config/base/kubernetes/tenantLabel";
@@ -74,13 +75,15 @@ function quota(
   tenant: Tenant,
   requests: readonly TenantRequest[],
   hasBackups: boolean,
+  homeClass: string,
 ): PlannedObject {
   const backups = hasBackups ? backupPods : [];
   const pods = tenant.pods + agents(tenant).length;
   const hard = {
     ...podLimits(tenant, [...agents(tenant), ...backups]),
     "limits.ephemeral-storage": `${pods + backups.length * scratchGiB}Gi`,
-    "requests.storage": tenant.storageGiB === 0 ? "0" : `${tenant.storageGiB}Gi`,
+    // At Hetzner, its allowance limits it. The test of a backup has a class that neither counts.
+    ...classLimits(homeClass, mostClaims, tenant.storageGiB),
     // With those that have ended.
     "count/pods": String(pods + 100),
     "services.nodeports": "0",
@@ -188,7 +191,7 @@ export function limitsOf(
   const besideGateway = [...requests, { egress: backendRules(core) }];
   return tenants.flatMap((tenant) => [
     ...(hasBackups ? [ownPodsQuota(tenant)] : []),
-    quota(tenant, requests, hasBackups),
+    quota(tenant, requests, hasBackups, storageClassesOf(core).home),
     limitRange(tenant),
     networkPolicy(tenant, core, tenant.site === entrySite ? besideGateway : requests),
   ]);

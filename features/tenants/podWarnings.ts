@@ -1,5 +1,5 @@
 import type { PlannedObject } from "../../config/model/features/plan";
-import { admissionPolicy, cel, type Refusal } from "../admission/policy";
+import { admissionPolicy, cel, type Refusal } from "../../config/base/kubernetes/admissionPolicy";
 import { isNotFromKubernetes, workloadResources, workloadVariables } from "../admission/workloads";
 import { containerDefaults, type StorageClasses } from "./namespace";
 import { annotationCel, tenantNamespaces } from "./requests";

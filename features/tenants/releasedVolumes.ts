@@ -1,5 +1,5 @@
 import type { PlannedObject } from "../../config/model/features/plan";
-import { admissionPolicy } from "../admission/policy";
+import { admissionPolicy } from "../../config/base/kubernetes/admissionPolicy";
 import { add, mutation } from "./mutation";
 import { annotationCel, tenantNamespaces } from "./requests";
 

@@ -7,7 +7,7 @@ export const roleName = "hybrid-tenant";
 
 /** The kinds that a tenant writes, by API group, each with the most objects that it can have. */
 const writable = {
-  "": { configmaps: 60, secrets: 60, serviceaccounts: 20, services: 40, persistentvolumeclaims: 5 },
+  "": { configmaps: 60, secrets: 60, serviceaccounts: 20, services: 40 },
   apps: { deployments: 30, statefulsets: 10 },
   batch: { jobs: 60, cronjobs: 10 },
   autoscaling: { horizontalpodautoscalers: 10 },
@@ -79,7 +79,7 @@ export const tenantRole = (more: readonly RoleRule[]): PlannedObject =>
         rule(group, Object.keys(kinds), writeVerbs),
       ),
       ...Object.entries(readable).map(([group, resources]) => rule(group, resources, readVerbs)),
-      rule("", ["pods"], writeVerbs),
+      rule("", ["pods", "persistentvolumeclaims"], writeVerbs),
       rule("", ["pods/exec", "pods/attach", "pods/portforward"], ["get", "create"]),
       rule("", ["pods/ephemeralcontainers"], ["patch"]),
       rule("apps", ["deployments/scale", "statefulsets/scale"], ["get", "update", "patch"]),

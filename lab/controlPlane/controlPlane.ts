@@ -41,8 +41,18 @@ const idOf = ({ machineSecrets, bootstrapId }: DesiredCluster): string =>
 export const etcdDirectoryOf = (directory: string, cluster: DesiredCluster): string =>
   path.join(directory, "etcd", idOf(cluster));
 
-export const isSameCluster = ({ id }: ControlPlane, cluster: DesiredCluster): boolean =>
-  id === idOf(cluster);
+/** Differs for each admission configuration. */
+export const admissionDigestOf = (plugins: DesiredCluster["admissionPlugins"]): string =>
+  createHash("sha256")
+    .update(JSON.stringify(plugins ?? null))
+    .digest("hex");
+
+/** False if the control plane must start again. */
+export const isSameCluster = (
+  { id, admissionDigest }: ControlPlane,
+  cluster: DesiredCluster,
+): boolean =>
+  id === idOf(cluster) && admissionDigest === admissionDigestOf(cluster.admissionPlugins);
 
 /** etcd, API server, controller manager and scheduler of one cluster. */
 export class ControlPlane {
@@ -53,6 +63,7 @@ export class ControlPlane {
 
   private constructor(
     public readonly id: string,
+    public readonly admissionDigest: string,
     public readonly ports: ControlPlanePorts,
     private readonly pki: Pki,
     processes: readonly ControlPlaneProcess[],
@@ -78,7 +89,7 @@ export class ControlPlane {
     const ports = { api, etcdClient, etcdPeer };
     const { machineSecrets, serviceCidr, podCidr, serviceAccountIssuer = defaultIssuer } = cluster;
     const pki = new Pki(path.join(directory, "pki"));
-    await pki.write(machineSecrets, serviceCidr, api);
+    await pki.write(machineSecrets, serviceCidr, api, cluster.admissionPlugins);
     const args = programArguments({
       pki,
       ports,
@@ -94,7 +105,7 @@ export class ControlPlane {
       const file = path.join(toolDirectory, name);
       return new ControlPlaneProcess(name, file, args[name], logFile, onExit);
     });
-    return new ControlPlane(id, ports, pki, processes);
+    return new ControlPlane(id, admissionDigestOf(cluster.admissionPlugins), ports, pki, processes);
   }
 
   public get kubeconfig(): string {

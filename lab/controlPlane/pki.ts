@@ -47,6 +47,7 @@ export class Pki {
     secrets: ControlPlaneSecrets,
     serviceCidr: string,
     apiPort: number,
+    admissionPlugins: readonly object[] = [podSecurity],
   ): Promise<void> {
     mkdirSync(this.directory, { recursive: true, mode: 0o700 });
     const authority = (name: string, pair: KeyPair): Authority => {
@@ -59,7 +60,7 @@ export class Pki {
     this.#write("k8s-ca.key", k8s.privateKeyPem);
     this.#write("service-account.key", pemOf(secrets.serviceAccountKey));
     this.#write("encryption.yaml", JSON.stringify(encryption(secrets.secretboxEncryptionSecret)));
-    this.#write("admission.yaml", JSON.stringify(admission));
+    this.#write("admission.yaml", JSON.stringify(admission(admissionPlugins)));
     const names = apiServerNames(serviceCidr);
     const server = await k8s.sign({ subject: "CN=kube-apiserver", names });
     this.#signAgain = (more) =>
@@ -130,18 +131,18 @@ const encryption = (secret: string) => ({
 });
 
 /** The default of Talos: Pod Security `baseline` outside kube-system. */
-const admission = {
+export const podSecurity = {
+  name: "PodSecurity",
+  configuration: {
+    apiVersion: "pod-security.admission.config.k8s.io/v1",
+    kind: "PodSecurityConfiguration",
+    defaults: { enforce: "baseline", audit: "restricted", warn: "restricted" },
+    exemptions: { namespaces: ["kube-system"] },
+  },
+};
+
+const admission = (plugins: readonly object[]): object => ({
   apiVersion: "apiserver.config.k8s.io/v1",
   kind: "AdmissionConfiguration",
-  plugins: [
-    {
-      name: "PodSecurity",
-      configuration: {
-        apiVersion: "pod-security.admission.config.k8s.io/v1",
-        kind: "PodSecurityConfiguration",
-        defaults: { enforce: "baseline", audit: "restricted", warn: "restricted" },
-        exemptions: { namespaces: ["kube-system"] },
-      },
-    },
-  ],
-};
+  plugins,
+});

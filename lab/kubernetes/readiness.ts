@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
 import { UnreachableError } from "../../components/kubernetes/connection";
 import {
   isObject,
@@ -160,6 +161,10 @@ export async function missing(object: ApiObject, client: ApiReader): Promise<str
     return expressions.filter((expression) => !isMet(object, expression)).join(" and ");
   }
   if (object.kind === "Service") return (await isServed(object, client)) ? "" : "a ready pod";
+  if (object.kind === "ResourceQuota") {
+    const [wanted, enforced] = ["spec", "status"].map((part) => objectAt(object, part, "hard"));
+    return isDeepStrictEqual(wanted, enforced) ? "" : "its limits in its status";
+  }
   return missingPods(object);
 }
 

@@ -1,5 +1,10 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { admissionPluginsOf } from "../../simulation/desired";
 import { VendorError } from "../../simulation/plugins/model";
 import type { RetryOptions } from "../../simulation/plugins/providers/talos/request";
+import type { Store } from "../../simulation/store";
+import { recordsOf } from "../../simulation/talos/records";
+import { admissionDigestOf } from "../controlPlane/controlPlane";
 import { Changes } from "../supervisor/changes";
 import { readStatus, statusFile } from "../supervisor/status";
 
@@ -40,5 +45,18 @@ export async function awaitApi(
     }
   } finally {
     endWatch();
+  }
+}
+
+/**
+ * Waits until no API server runs with an outdated admission configuration. The gate then waits for the new one, which
+ * the short `settleSeconds` of a lab would miss.
+ */
+export async function awaitAdmission(world: Store, { signal }: RetryOptions): Promise<void> {
+  for (;;) {
+    const running = readStatus(world.directory)?.admissionDigest;
+    const wanted = admissionDigestOf(admissionPluginsOf(recordsOf(world)));
+    if (running === undefined || running === wanted || signal.aborted) return;
+    await sleep(100);
   }
 }

@@ -14,7 +14,10 @@ void servePlugin({
     if (process.env["HYBRID_REAL_TALOS"] !== undefined) {
       return talos(world, { api: (await import("./realTalos")).realTalos });
     }
-    const { awaitApi } = await import("./awaitApi");
-    return talos(world, { awaitApi });
+    const { awaitApi, awaitAdmission } = await import("./awaitApi");
+    return talos(world, {
+      awaitApi,
+      awaitConfiguration: (options) => awaitAdmission(world, options),
+    });
   },
 });

@@ -16,6 +16,8 @@ export interface LabStatus {
   readonly processes: readonly { readonly name: string; readonly pid?: number }[];
   /** Leads to the API server itself, without a forwarder. */
   readonly adminKubeconfig?: string;
+  /** Of the admission configuration with which the API server has started. */
+  readonly admissionDigest?: string;
   readonly forwarders: readonly ForwarderStatus[];
   readonly nodes: { readonly known: number; readonly alive: number };
   readonly problems: readonly string[];

@@ -194,7 +194,10 @@ export class Supervisor {
       timingProfile,
       timing: timings[timingProfile],
       processes: this.#controlPlane?.processes ?? [],
-      ...(this.#controlPlane && { adminKubeconfig: this.#controlPlane.adminKubeconfig }),
+      ...(this.#controlPlane && {
+        adminKubeconfig: this.#controlPlane.adminKubeconfig,
+        admissionDigest: this.#controlPlane.admissionDigest,
+      }),
       forwarders: this.#forwarders.status,
       nodes: {
         known: this.#desired.nodes.length,

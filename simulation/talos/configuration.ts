@@ -43,6 +43,8 @@ export interface NodeConfiguration {
   readonly podCidr: string;
   readonly serviceCidr: string;
   readonly serviceAccountIssuer?: string | undefined;
+  /** The entries of the admission configuration of its API server. */
+  readonly admissionPlugins?: readonly object[] | undefined;
 }
 
 const list = z.array(z.string()).default([]);
@@ -87,6 +89,7 @@ const documentSchema = z.object({
     apiServer: withImage
       .extend({
         extraArgs: z.object({ "service-account-issuer": z.string().optional() }).prefault({}),
+        admissionControl: z.array(z.looseObject({ name: z.string() })).default([]),
       })
       .prefault({}),
   }),
@@ -163,6 +166,7 @@ export function nodeConfiguration(text: string): NodeConfiguration {
     podCidr: cluster.network.podSubnets[0] ?? "10.244.0.0/16",
     serviceCidr: cluster.network.serviceSubnets[0] ?? "10.96.0.0/12",
     serviceAccountIssuer: cluster.apiServer.extraArgs["service-account-issuer"],
+    ...(isControlPlane && { admissionPlugins: cluster.apiServer.admissionControl }),
   };
 }
 

@@ -71,7 +71,7 @@ it.each<[Patch, readonly string[]]>([
   ],
   [
     { cluster: { apiServer: { admissionControl: { $patch: "delete" } } } },
-    ["cluster.apiServer.admissionControl removes Pod Security admission"],
+    [`cluster.apiServer.admissionControl removes [{"name":"PodSecurity"},{"name":"ResourceQuota"`],
   ],
   [{ cluster: { secret: "dGhlaXJz" } }, ["cluster.secret replaces a key of the cluster"]],
   [

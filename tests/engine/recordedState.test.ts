@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { changesOnlyFirewall } from "../../cli/deploy/guard/restarts";
+import { toStrings, valueAt } from "../../config/base/values";
 import { versionChanges } from "../../cli/deploy/preview/versionChanges";
 import { type Json, objectAt, objectsAt, textAt } from "../../config/base/json";
 import { withoutEmptyValues } from "../../config/base/kubernetes/emptyValues";
@@ -58,14 +59,22 @@ const unprotected = ({ steps, protectedUrns }: RecordedPreview): readonly string
     .filter((step) => protectedUrns.has(step.old?.urn ?? "") && step.new?.protect === false)
     .map(({ urn }) => urn);
 
+/** The admission configuration restarts only the API server. */
+const withoutAdmission = (inputs: unknown): { readonly configPatches: readonly string[] } => ({
+  configPatches: toStrings(valueAt(inputs, "configPatches")).map((patch) =>
+    patch.replace(/^ {4}admissionControl:\n( {6}.*\n)+/m, ""),
+  ),
+});
+
 /** For each node, the changed inputs that can reboot it. The provider keeps `timeouts` to itself. */
 const machineConfigChanges = (steps: readonly Step[]): readonly (readonly string[])[] =>
   steps
     .filter(({ type }) => type.endsWith(":ConfigurationApply"))
     .map(({ op, diffs, detailedDiff, old, new: next }) => {
       const changed = [...(diffs ?? []), ...Object.keys(detailedDiff ?? {})];
-      const isFirewall = changesOnlyFirewall(old?.inputs, next?.inputs);
-      const harmless = isFirewall ? /^(timeouts|configPatches)/ : /^timeouts/;
+      const [before, after] = [withoutAdmission(old?.inputs), withoutAdmission(next?.inputs)];
+      const isImmediate = isDeepStrictEqual(before, after) || changesOnlyFirewall(before, after);
+      const harmless = isImmediate ? /^(timeouts|configPatches)/ : /^timeouts/;
       if (op === "update" && changed.length > 0)
         return changed.filter((key) => !harmless.test(key));
       return op === "same" ? [] : [op];
@@ -194,7 +203,7 @@ describe.each(recordedReleases)("a cluster that %s deployed, with no talosVersio
   });
 
   if (since050.includes(release)) {
-    it("changes only the firewall in the machine configs, so no node reboots", () => {
+    it("changes only the firewall and the admission in the machine configs, so no node reboots", () => {
       expect(machineConfigChanges(preview.steps)).toEqual([[], [], [], [], []]);
     });
 

@@ -6,7 +6,11 @@ import { coreNamespaces } from "../../../config/model/cluster/installedParts";
 import { objectsJob } from "../../../config/model/backups/objects";
 import { recordName, recordNamespace } from "../../../config/base/pulumi/restoreRun";
 import { backupNamespace } from "../../../config/model/backups/server";
-import { admissionPolicy, cel, type Refusal } from "../../../features/admission/policy";
+import {
+  admissionPolicy,
+  cel,
+  type Refusal,
+} from "../../../config/base/kubernetes/admissionPolicy";
 import { tenantAccount } from "../../../features/gitops/requests";
 import type { DataContext } from "../loss/loss";
 import { apply, manifestOf } from "../loss/manifest";

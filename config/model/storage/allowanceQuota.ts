@@ -11,6 +11,10 @@ export const allowanceQuotaName = "hybrid.hetzner-volumes";
 /** The admission policies know the program and the commands by this field manager. The owner's objects have another. */
 export const allowanceManager = "hybrid-allowances";
 
+/** CEL: the request is from the program or from a command. */
+export const isFromAllowanceManager = `'system:masters' in request.userInfo.?groups.orValue([])
+  && request.?options.orValue(null) != null && request.options.?fieldManager.orValue('') == '${allowanceManager}'`;
+
 /** A restore puts it on a namespace whose claims the admission policies must not refuse. Only `allowanceManager` can. */
 export const allowanceLabel = "hybrid.cluster/hetzner-volumes";
 

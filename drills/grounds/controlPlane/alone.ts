@@ -7,6 +7,7 @@ import { timings } from "../../../lab/controlPlane/timing";
 export async function startAlone(
   directory: string,
   apiServerFlags: Flags = {},
+  admissionPlugins?: readonly object[],
 ): Promise<ControlPlane> {
   const controlPlane = await ControlPlane.start(
     {
@@ -14,6 +15,7 @@ export async function startAlone(
       serviceCidr: "10.96.0.0/12",
       podCidr: "10.244.0.0/16",
       etcdHasQuorum: true,
+      admissionPlugins,
       bootstrapId: "drill",
     },
     { directory, timing: timings.fast, onExit: () => undefined, apiServerFlags },

@@ -13,10 +13,15 @@ export const ownEndpoints = `name !== "${workerName}" && {
     "cluster: { controlPlane: { endpoint: 'https://" + address + ":6443' } }")),
 }`;
 
-/** Up to 0.6.0, no node has a firewall rule. */
-export const openVxlan = `{
-  configPatches: require("@pulumi/pulumi").all(props.configPatches).apply((texts) =>
-    texts.filter((text) => !text.includes("NetworkRuleConfig"))),
+/**
+ * Up to 0.6.0, no node has a firewall rule. Up to 0.8.0, no API server demands a quota.
+ *
+ * @param limitedNode a control plane that starts with today's admission configuration
+ */
+export const openVxlanAndClaims = (limitedNode: string): string => String.raw`{
+  configPatches: require("@pulumi/pulumi").all(props.configPatches).apply((texts) => texts
+    .filter((text) => !text.includes("NetworkRuleConfig"))
+    .map((text) => name === "${limitedNode}" ? text : text.replace(/^ {4}admissionControl:\n( {6}.*\n)+/m, ""))),
 }`;
 
 /** The owner's program sends these inputs while `work` runs. */

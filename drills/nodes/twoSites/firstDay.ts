@@ -5,9 +5,10 @@ import { changeSetting } from "../../../simulation/settings";
 import { seconds } from "../../grounds/daemons/command";
 import { choosePlugins } from "../../harness/pluginChoice";
 import { type Context, expectWholeCluster } from "../talosCluster/checks";
-import { openVxlan, withInputs } from "../talosCluster/earlierReleases";
+import { openVxlanAndClaims, withInputs } from "../talosCluster/earlierReleases";
 import { initWith, up } from "../talosCluster/project";
 import { runOperators } from "../talosCluster/standIns";
+import { expectLimitedClaims } from "./allowances";
 import { expectMesh, expectVerified } from "./checks";
 import { nameDiscovery, startDiscovery } from "./discovery";
 import { bootNewMachines } from "./machines";
@@ -17,6 +18,9 @@ import { isAtHome, isVps, shape } from "./shape";
 
 /** One shape starts with the machine configs of 0.6.0, and takes the update. */
 const startsOpen = shape === "entry";
+
+const controlPlanesOf = ({ stage }: Context): readonly string[] =>
+  stage.controlPlanes.map(({ name }) => name);
 
 export async function join(context: Context): Promise<void> {
   const { stage: cluster } = context;
@@ -40,7 +44,7 @@ export async function join(context: Context): Promise<void> {
   await context.step("hybrid up", async () => {
     const deploy = (): Promise<string> => up(context);
     const [output] = await Promise.all([
-      startsOpen ? withInputs(owner, openVxlan, deploy) : deploy(),
+      startsOpen ? withInputs(owner, openVxlanAndClaims(cluster.lastNode.name), deploy) : deploy(),
       bootNewMachines(cluster, nodes),
       runOperators(context, podMtuBytes),
     ]);
@@ -49,6 +53,10 @@ export async function join(context: Context): Promise<void> {
   await context.step("the cluster is complete", async () => {
     await expectWholeCluster(context);
     await expectMesh(context);
+    await expectLimitedClaims(
+      context,
+      startsOpen ? [cluster.lastNode.name] : controlPlanesOf(context),
+    );
     for (const { name, address } of nodes.filter(isVps)) {
       const error = await tcpError(address, 10250, 3_000);
       context.check(`the firewall closes the kubelet of ${name}`, error !== undefined, true);
@@ -85,6 +93,7 @@ async function update(context: Context): Promise<void> {
     nodes.map(({ applyModes }, index) => applyModes.slice(before[index])),
     nodes.map((node) => (isAtHome(node) ? ["auto(no_reboot)"] : [])),
   );
+  await expectLimitedClaims(context, controlPlanesOf(context));
 }
 
 export async function vxlan(context: Context): Promise<void> {

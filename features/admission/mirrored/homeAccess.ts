@@ -1,6 +1,6 @@
 import { homeHostnames, homeNamespace, isHomeOnly } from "../../../config/model/network/homeAccess";
 import type { CoreSettings } from "../../../config/sections/settings";
-import { cel } from "../policy";
+import { cel } from "../../../config/base/kubernetes/admissionPolicy";
 import { finding, findingsOf, type Parts, type Rule } from "../rule";
 import { ingressResources, routeResources } from "./pods";
 

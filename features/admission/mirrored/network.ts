@@ -1,6 +1,6 @@
 import { httpListener, terminatesTls } from "../../../config/model/network/gatewayListeners";
 import type { CoreSettings } from "../../../config/sections/settings";
-import { cel } from "../policy";
+import { cel } from "../../../config/base/kubernetes/admissionPolicy";
 import { finding, inTenantNamespace, type Parts, type Rule } from "../rule";
 import { ingressResources } from "./pods";
 

@@ -1,4 +1,4 @@
-import { cel } from "../policy";
+import { cel } from "../../../config/base/kubernetes/admissionPolicy";
 import { finding, findingsOf, type Parts, type Rule } from "../rule";
 import { workloadResources } from "../workloads";
 

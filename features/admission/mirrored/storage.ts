@@ -4,7 +4,7 @@ import {
   machinesWithVolumes,
 } from "../../../config/model/storage/volumeClasses";
 import type { CoreSettings } from "../../../config/sections/settings";
-import { cel } from "../policy";
+import { cel } from "../../../config/base/kubernetes/admissionPolicy";
 import { finding, type Parts, type Rule } from "../rule";
 import { workloadResources } from "../workloads";
 import { isGalera, mariaDbResources } from "./galera";

@@ -1,11 +1,22 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { parse, stringify } from "yaml";
+import {
+  allowancePolicies,
+  limitedClaimsPlugin,
+} from "../../../config/model/storage/allowanceAdmission";
 import { accessOfText } from "../../../components/kubernetes/clusterAccess";
 import { Connection } from "../../../components/kubernetes/connection";
 import { fieldManager } from "../../../components/kubernetes/objectAnnotations";
 import type { Plan, PlannedObject } from "../../../config/model/features/plan";
 import { isKept, objectsOf, qualifiedName } from "../../../config/model/features/planObjects";
+import { allowanceManager, allowanceQuota } from "../../../config/model/storage/allowanceQuota";
+import {
+  allowanceKey,
+  hetznerClassesOf,
+  platformAllowances,
+} from "../../../config/model/storage/allowances";
+import { hcloudStorageClass } from "../../../config/model/storage/volumeClasses";
 import { gatewayApiChart } from "../../../config/base/kubernetes/gatewayApiChart";
 import { type Json, type JsonObject, mergeJson, textAt } from "../../../config/base/json";
 import { root } from "../../../config/base/root";
@@ -13,7 +24,7 @@ import type { Settings } from "../../../config/sections/settings";
 import { onSite } from "../../../config/base/kubernetes/siteLabel";
 import { parseSettings } from "../../../config/stackSettings";
 import { newSecrets } from "../../../drills/grounds/controlPlane/newSecrets";
-import { kubeconfig } from "../../../lab/controlPlane/pki";
+import { kubeconfig, podSecurity } from "../../../lab/controlPlane/pki";
 import { waitFor } from "../../../drills/grounds/daemons/command";
 import { objectsInYaml } from "../../../drills/harness/charts";
 import { ApiClient } from "../../../lab/kubernetes/apiClient";
@@ -24,6 +35,7 @@ import {
   externalSecretsDefinitions,
   sealedSecretsDefinitions,
 } from "../../../lab/kubernetes/definitions/secrets";
+import { untilReady } from "../../../lab/kubernetes/readiness";
 import { Changes } from "../../../lab/supervisor/changes";
 import { readStatus } from "../../../lab/supervisor/status";
 import { Supervisor } from "../../../lab/supervisor/supervisor";
@@ -104,6 +116,7 @@ export class Stage {
       machineSecrets: secrets,
       ...networks,
       etcdHasQuorum: true,
+      admissionPlugins: [podSecurity, limitedClaimsPlugin([hcloudStorageClass])],
       bootstrapId: "drill",
     };
     const desired = { cluster, apiAddresses: [], nodes };
@@ -166,12 +179,29 @@ export class Stage {
     );
   }
 
-  /** Applies the plans of admission and tenants, and deletes what they no longer have, as Pulumi does. */
-  public async deploy({ features: planned = [] }: Settings): Promise<void> {
-    const objects = planned
+  /** Applies the allowances at Hetzner. @returns their quotas */
+  async #allow(settings: Settings): Promise<readonly PlannedObject[]> {
+    const allowances = platformAllowances(settings);
+    const keys = allowances.map(allowanceKey);
+    await this.create(allowancePolicies({ classes: hetznerClassesOf(settings), keys }));
+    const quotas = allowances.map(({ namespace }) => allowanceQuota(namespace, allowances));
+    const options = { manager: allowanceManager, takesOver: true };
+    for (const quota of quotas) {
+      const metadata = { name: quota.metadata.namespace ?? "" };
+      await this.admin.apply({ apiVersion: "v1", kind: "Namespace", metadata }, options);
+      await untilReady(this.admin, await this.admin.apply(quota as ApiObject, options));
+    }
+    return quotas;
+  }
+
+  /** Applies the allowances and the plans of admission and tenants, and deletes what they no longer have, as Pulumi does. */
+  public async deploy(settings: Settings): Promise<void> {
+    const quotas = await this.#allow(settings);
+    const ofPlans = (settings.features ?? [])
       .filter(({ key }) => key === "admission" || key === "tenants")
       .flatMap(({ plan }: { readonly plan: Plan }) => objectsOf(plan));
-    await this.create(objects);
+    await this.create(ofPlans);
+    const objects = [...quotas, ...ofPlans];
     const ids = new Set(objects.map(idOf));
     for (const one of this.#deployed.toReversed()) {
       if (ids.has(idOf(one)) || isKept(one)) continue;

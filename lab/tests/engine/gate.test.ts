@@ -1,8 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { Connection } from "../../../components/kubernetes/connection";
+import { messageOf } from "../../../config/base/messageOf";
 import { machineVendors } from "../../../simulation/machineVendors";
 import { Outages } from "../../../simulation/outages";
 import { etcdEvents, leastQuorumMargin, recordsOf } from "../../../simulation/talos/records";
 import type { Finished, Lab } from "../../lab";
+import { readStatus } from "../../supervisor/status";
 import { labStackFile, testLab } from "../labs";
 
 /* How the program changes control planes, on the real engine. */
@@ -15,6 +18,7 @@ let lab: Lab;
 
 interface Change {
   readonly serverType?: string;
+  readonly hetznerVolumes?: object;
   /** Short where the test expects the gate to stay closed. */
   readonly timeoutSeconds?: number;
   /** Long where the test breaks a node before the gate opens. */
@@ -24,10 +28,10 @@ interface Change {
 /** Deploys a change of the machine configs. Kubernetes objects pass no gate. */
 function up(
   allowDownPeerBypass: boolean,
-  { serverType = "cpx31", timeoutSeconds = 600, settleSeconds = 0.5 }: Change = {},
+  { serverType = "cpx31", timeoutSeconds = 600, settleSeconds = 0.5, ...sections }: Change = {},
 ): Promise<Finished> {
   const gate = { timeoutSeconds, pollSeconds: 0.1, settleSeconds };
-  const stackFile = labStackFile({ cluster: { allowDownPeerBypass, gate } });
+  const stackFile = labStackFile({ cluster: { allowDownPeerBypass, gate }, ...sections });
   lab.configure(stackFile.replaceAll("cpx31", serverType));
   return lab.upAgain("--exclude", "**kubernetes:**");
 }
@@ -122,4 +126,27 @@ it("resizes servers one by one, so that etcd keeps its majority", async () => {
   expect(updates(resized, "Server")).toEqual(oneByOne([first, second]));
   const [cluster] = recordsOf(lab.world).clusters.entries();
   expect(leastQuorumMargin(lab.world, cluster?.[0] ?? "")).toBeGreaterThanOrEqual(0);
+});
+
+/** What the API server says to a claim of this class. No admission policy and no quota is deployed. */
+async function refusalOf(storageClassName: string): Promise<string> {
+  const api = Connection.fromKubeconfigFiles(readStatus(lab.directory)?.adminKubeconfig ?? "");
+  const resources = { requests: { storage: "10Gi" } };
+  const spec = { accessModes: ["ReadWriteOnce"], storageClassName, resources };
+  const path = "/api/v1/namespaces/default/persistentvolumeclaims";
+  const body = { metadata: { name: "probe" }, spec };
+  const request = api.ask({ method: "POST", path, query: { dryRun: "All" }, body });
+  const refusal = await request.then(() => "", messageOf);
+  api.close();
+  return refusal;
+}
+
+it("gives a new class of Hetzner to the API servers one by one, and changes no worker", async () => {
+  expect(await refusalOf("hcloud-volumes")).toContain("insufficient quota");
+  expect(await refusalOf("hcloud-xfs")).toBe("");
+  const hetznerVolumes = { "team/hcloud-xfs": { count: 1, totalGiB: 10 } };
+  const result = await up(true, { serverType: "cpx41", hetznerVolumes });
+  expect(result).toMatchObject({ code: 0 });
+  expect(updates(result, "ConfigurationApply")).toEqual(oneByOne(controlPlanes));
+  expect(await refusalOf("hcloud-xfs")).toContain("insufficient quota");
 });

@@ -67,9 +67,14 @@ export class LiveCluster {
   #clients: { readonly plain: ApiClient; readonly watched: WatchedClient } | undefined;
   #kubeconfig = "";
 
-  public async start(): Promise<void> {
+  /** @param admissionPlugins default: those that Talos generates */
+  public async start(admissionPlugins?: readonly object[]): Promise<void> {
     const nodes = settings().nodes.map(simulated);
-    this.#lab.setDesired({ cluster: newCluster(), apiAddresses: [], nodes });
+    this.#lab.setDesired({
+      cluster: { ...newCluster(), admissionPlugins },
+      apiAddresses: [],
+      nodes,
+    });
     this.#lab.start();
     const { adminKubeconfig = "" } = await this.#lab.phase("ready");
     this.kubeconfigFile = adminKubeconfig;

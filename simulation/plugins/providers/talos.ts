@@ -25,6 +25,8 @@ interface TalosOptions {
   readonly vendors?: readonly MachineVendor[];
   /** Waits until the Kubernetes API of a control plane responds. Set only with a real control plane. */
   readonly awaitApi?: AwaitApi;
+  /** Waits until the real control plane has noticed an updated machine config. */
+  readonly awaitConfiguration?: (options: RetryOptions) => Promise<void>;
   /** Default: that of the simulated machines. */
   readonly api?: TalosApi;
 }
@@ -43,7 +45,10 @@ const failed =
   };
 
 /** The configuration of one machine. Like the official provider, it does not read the machine's configuration. */
-function configurationApply({ retrySeconds, ...api }: TalosApi): ResourceModel {
+function configurationApply(
+  { retrySeconds, ...api }: TalosApi,
+  awaitConfiguration: TalosOptions["awaitConfiguration"],
+): ResourceModel {
   async function apply(inputs: Properties, options: RetryOptions): Promise<Properties> {
     const input = text(inputs["machineConfigurationInput"]) ?? "";
     const machineConfiguration = await patchConfiguration(
@@ -64,7 +69,11 @@ function configurationApply({ retrySeconds, ...api }: TalosApi): ResourceModel {
       id: `machine_configuration_apply-${text(inputs["node"]) ?? ""}`,
       outputs: await apply(inputs, options),
     }),
-    update: ({ news, ...options }) => apply(news, options),
+    update: async ({ news, ...options }) => {
+      const outputs = await apply(news, options);
+      await awaitConfiguration?.(options);
+      return outputs;
+    },
   };
 }
 
@@ -96,6 +105,7 @@ export function talos(
   {
     vendors = machineVendors(store),
     awaitApi,
+    awaitConfiguration,
     api = simulatedApi(new MachineApi(store, vendors)),
   }: TalosOptions = {},
 ): ProviderModel {
@@ -109,7 +119,10 @@ export function talos(
           outputs: await newMachineSecrets(text(inputs["talosVersion"])),
         }),
       },
-      "talos:machine/configurationApply:ConfigurationApply": configurationApply(api),
+      "talos:machine/configurationApply:ConfigurationApply": configurationApply(
+        api,
+        awaitConfiguration,
+      ),
       "talos:machine/bootstrap:Bootstrap": bootstrap(store, api, awaitApi),
       "talos:cluster/kubeconfig:Kubeconfig": kubeconfig(api),
       "talos:imageFactory/schematic:Schematic": {

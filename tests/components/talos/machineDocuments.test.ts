@@ -79,6 +79,21 @@ const controlPlane = (allowsWorkloads: boolean) => ({
       "api-audiences": issuer,
       "enable-aggregator-routing": "true",
     },
+    admissionControl: [
+      {
+        name: "ResourceQuota",
+        configuration: {
+          apiVersion: "apiserver.config.k8s.io/v1",
+          kind: "ResourceQuotaConfiguration",
+          limitedResources: [
+            {
+              resource: "persistentvolumeclaims",
+              matchContains: ["hcloud-volumes.storageclass.storage.k8s.io/requests.storage"],
+            },
+          ],
+        },
+      },
+    ],
   },
   etcd: { extraArgs: { "heartbeat-interval": "250", "election-timeout": "2500" } },
 });

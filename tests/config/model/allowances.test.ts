@@ -1,4 +1,6 @@
 import { parse } from "yaml";
+import { completeAppsOf } from "../../../config/checks/common/appEntries";
+import { keptClaimProblems } from "../../../config/deployed/apps/keptClaims";
 import { allowanceQuota, allowancesIn } from "../../../config/model/storage/allowanceQuota";
 import {
   type Allowance,
@@ -179,5 +181,26 @@ describe("the lines to add", () => {
       '  "my-team": { count: 1, totalGiB: 20 },',
       "},",
     ]);
+  });
+});
+
+describe("the kept claim of a removed volume", () => {
+  const fixesFor = (volumes: object, others: readonly Allowance[] = [], site = "vps") => {
+    const existing = ["a", "b"].map((name) => ({ name, sizeGiB: 10, site: site as "vps" }));
+    const deployed = [{ name: "wiki", volumes: existing, generatedSecrets: [] }];
+    const entries = completeAppsOf(settingsWith({ apps: [app("wiki", site, volumes)] }));
+    return keptClaimProblems(deployed, entries, others).map(({ fix }) => fix);
+  };
+
+  it.each([{ "/a": 10, "/c": 1 }, { "/a": 11 }])("leaves no room for %j", (volumes) => {
+    expect(fixesFor(volumes)).toEqual([
+      expect.stringMatching(/hetznerVolumes.wiki.count 1 && .*hetznerVolumes.wiki.totalGiB 10$/),
+    ]);
+    expect(fixesFor(volumes, [stated("wiki", 1, 10)])).toEqual([]);
+    expect(fixesFor(volumes, [], "home")).toEqual([]);
+  });
+
+  it("does not stop the removal itself, or growth without one", () => {
+    expect([...fixesFor({ "/a": 10 }), ...fixesFor({ "/a": 20, "/b": 10 })]).toEqual([]);
   });
 });

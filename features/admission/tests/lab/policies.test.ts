@@ -16,7 +16,7 @@ import {
 } from "../../../../lab/tests/supervisor/testLab";
 import { webhookConditions } from "../../gatekeeper";
 import { planAdmission } from "../../plan";
-import { admissionPolicy } from "../../policy";
+import { admissionPolicy } from "../../../../config/base/kubernetes/admissionPolicy";
 import { exemptionPrefix } from "../../rule";
 import { workloadResources } from "../../workloads";
 import { core, table } from "../cases";

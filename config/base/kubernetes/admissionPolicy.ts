@@ -1,5 +1,5 @@
-import type { PlannedObject } from "../../config/model/features/plan";
-import { boundPolicy, type LabelSelector } from "../../config/base/kubernetes/object";
+import type { PlannedObject } from "../../model/features/plan";
+import { boundPolicy, type LabelSelector } from "./object";
 
 /** Resources of one API group, in every version. */
 export interface Resources {
@@ -26,6 +26,8 @@ export interface AdmissionPolicy {
   readonly operations?: readonly ("CREATE" | "UPDATE" | "DELETE" | "CONNECT")[];
   /** Default: all namespaces. */
   readonly namespaceSelector?: LabelSelector;
+  /** A cluster-scoped kind. The policy runs once for each of its objects, which is `params`. */
+  readonly forEach?: { readonly apiVersion: string; readonly kind: string };
   /** CEL by name. The policy ignores a request unless all hold. They cannot read variables or `namespaceObject`. */
   readonly conditions?: Readonly<Record<string, string>>;
   /** CEL by name. A variable can read those before it. */
@@ -68,9 +70,13 @@ export function admissionPolicy(policy: AdmissionPolicy): readonly PlannedObject
     resources,
     operations,
   }));
-  const binding = { validationActions: [policy.onlyWarns ? "Warn" : "Deny"] };
+  const binding = {
+    validationActions: [policy.onlyWarns ? "Warn" : "Deny"],
+    ...(policy.forEach && { paramRef: { selector: {}, parameterNotFoundAction: "Allow" } }),
+  };
   return boundPolicy("ValidatingAdmissionPolicy", metadata, binding, {
     failurePolicy: policy.failsOpen ? "Ignore" : "Fail",
+    ...(policy.forEach && { paramKind: policy.forEach }),
     matchConstraints: { resourceRules, ...(namespaceSelector && { namespaceSelector }) },
     ...(conditions && { matchConditions: namedExpressions(conditions) }),
     ...(variables && { variables: namedExpressions(variables) }),
