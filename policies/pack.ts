@@ -68,7 +68,7 @@ export function servePack(features: Features, directory?: string): void {
     Object.assign(initial, initialSettings(rules, config, stack, features));
   });
   readPropertiesOnce();
-  watchRuleLevels();
+  watchRuleLevels(policies);
   letRepairsGoOn();
   skipRemediation(policies);
   new PolicyPack(

@@ -26,6 +26,8 @@ ${login}
 new k8s.apps.v1.Deployment("login", { metadata: named("login"), spec: loginSpec });
 new k8s.core.v1.PersistentVolumeClaim("big", { metadata: named("big"), spec: claimOf("hcloud-volumes", "500Gi") });`,
     "all.json": JSON.stringify({ all: "mandatory" }),
+    "advisory.json": JSON.stringify({ all: "advisory" }),
+    "one.json": JSON.stringify({ all: "disabled", "critical-services-stay-on-vps": "mandatory" }),
   });
   const pack = ["--stack", "test", "--policy-pack", path.join(root, "policies")];
   const update = ["up", "--yes", "--skip-preview", ...pack];
@@ -67,6 +69,30 @@ new k8s.core.v1.PersistentVolumeClaim("big", { metadata: named("big"), spec: cla
     expect(code).not.toBe(0);
   });
 
+  const previewWith = (file: string): ReturnType<typeof project.pulumi> =>
+    project.pulumi(["preview", ...pack, "--policy-pack-config", file]);
+
+  it("only prints the cost, although every rule is mandatory", async () => {
+    const { stdout } = await previewWith("all.json");
+
+    expect(rulesAt("mandatory", stdout)).toEqual(expect.arrayContaining(violated));
+    expect(rulesAt("advisory", stdout)).toEqual(["monthly-cost-is-shown"]);
+  });
+
+  it("passes a preview if every rule is advisory", async () => {
+    const { code, stdout } = await previewWith("advisory.json");
+
+    expect(rulesAt("advisory", stdout)).toEqual(expect.arrayContaining(violated));
+    expect(code).toBe(0);
+  });
+
+  it("is refused by the only rule that is not disabled", async () => {
+    const { stdout } = await previewWith("one.json");
+
+    expect(rulesAt("mandatory", stdout)).toEqual(["critical-services-stay-on-vps"]);
+    expect(rulesAt("advisory", stdout)).toEqual([]);
+  });
+
   it.each([
     { [restoreVariable]: "true" },
     { [recoveryVariable]: "true" },
@@ -90,6 +116,24 @@ new k8s.core.v1.PersistentVolumeClaim("big", { metadata: named("big"), spec: cla
       ]),
     );
   });
+});
+
+it("the production example passes with its cost, although every rule is mandatory", async () => {
+  const project = EngineProject.ofSources({
+    "Pulumi.prod.yaml": readFileSync(path.join(root, "Pulumi.prod.yaml"), "utf8"),
+    "custom/index.ts": "export default function () {}",
+    "all.json": JSON.stringify({ all: "mandatory" }),
+  });
+  try {
+    await project.shell(`ln -s ${shellWord(root)}/policies .`);
+    const args = ["preview", "--", "--policy-pack-config", "all.json"];
+    const { code, stdout, stderr } = await project.hybrid(args);
+
+    expect(code === 0 ? "" : stdout + stderr).toBe("");
+    expect(stdout).toContain("monthly cost: ");
+  } finally {
+    project.dispose();
+  }
 });
 
 it("the section that a rejected preview prints, pasted as it is, makes the preview pass", async () => {
