@@ -121,8 +121,3 @@ config:
     models:
       - { name: "qwen3:14b", weightsMiB: 8871, cacheKiBPerToken: 160 }
       - { name: "nomic-embed-text:v1.5", weightsMiB: 262, cacheKiBPerToken: 0 }
-
-  # A service with much data on a VPS gets a warning. To refuse it instead:
-  # hybrid:policy:
-  #   rules:
-  #     heavy-services-stay-at-home: mandatory

@@ -176,12 +176,12 @@ export const placementWays: readonly PlacementWay[] = [
     }),
   ),
 
-  unchecked("by-patch", "home", (name) => [
+  judged("by-patch", "home", (name) => [
     workload("Deployment", name, at("vps")),
     object("apps/v1", "DeploymentPatch", name, { template: { spec: at("home") } }),
   ]),
-  // The finding names the node.
-  unchecked("vps-0", "vps", (name) => [
+  // The patch needs the name of its node.
+  judged("vps-0", "vps", (name) => [
     clusterObject("v1", "NodePatch", name, { metadata: { name, labels: { rack: "a" } } }),
     workload("DaemonSet", `on-${name}`, { nodeSelector: { rack: "a" } }),
   ]),

@@ -4,6 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { stringify } from "yaml";
 import { kindsOfCharts } from "../../catalog/apiVersions";
 import { objectsAt, textAt } from "../../config/base/json";
 import { outputOf } from "../../config/base/processes";
@@ -144,7 +145,42 @@ describe("a pod at home with 20 GiB at Hetzner", () => {
   };
   const file = { [signatureKey]: "c44067f5952c0a294b673a41bacd8c17", text: JSON.stringify(values) };
 
+  const metadata = { name: "notes" };
+  const flux = (kind: string, spec: object): object => {
+    const group = kind === "HelmRelease" ? "helm" : "source";
+    return { apiVersion: `${group}.toolkit.fluxcd.io/v2`, kind, metadata, spec };
+  };
+  const asYaml = (...objects: readonly object[]): string =>
+    objects.map((object) => stringify(object)).join("---\n");
+  const fluxFile = (spec: object): string => {
+    const sourceRef = { kind: "HelmRepository", ...metadata };
+    const chart = { spec: { chart: "notes", version: "1.0.0", sourceRef } };
+    const repository = flux("HelmRepository", { url: `http://${address}` });
+    return asYaml(flux("HelmRelease", { chart, ...spec }), repository);
+  };
+  const fluxOfRegistry = (): string =>
+    asYaml(
+      flux("HelmRelease", { chartRef: { kind: "OCIRepository", ...metadata }, values }),
+      flux("OCIRepository", { url: `oci://${address}/notes`, ref: { tag: "1.0.0" } }),
+    );
+  const fluxDirectory = (): string =>
+    write("flux", {
+      "all.yaml": fluxFile({ valuesFrom: [{ kind: "ConfigMap", name: "own" }] }),
+      "values.yaml": stringify(values),
+      "kustomization.yaml": stringify({
+        resources: ["all.yaml"],
+        configMapGenerator: [{ name: "own", files: ["values.yaml"] }],
+        generatorOptions: { disableNameSuffixHash: true },
+      }),
+    });
+  const yaml = (text: string): readonly Subject[] =>
+    component("kubernetes:yaml/v2:ConfigGroup", { yaml: text });
+
   it.each<[string, () => readonly Subject[]]>([
+    ["a HelmRelease of a repository", () => yaml(fluxFile({ values }))],
+    ["a HelmRelease of a registry", () => yaml(fluxOfRegistry())],
+    ["a HelmRelease in Kustomize, with generated values", () => kustomize(fluxDirectory())],
+    ["a HelmRelease in a chart", () => release({ chart: chartWith(fluxFile({ values })) })],
     ["a Release of a folder", () => release({ chart: notes, values })],
     ["a Release of an archive", () => release({ chart: at("notes-1.0.0.tgz"), values })],
     ["a Release of a repository", () => release({ ...remote(), values })],
@@ -171,6 +207,20 @@ describe("a pod at home with 20 GiB at Hetzner", () => {
 
     expect(Object.keys(messages)).toEqual(["storage-belongs-to-its-site", "monthly-cost-is-shown"]);
     expect(costIn(messages)).toBe("1.14");
+  });
+
+  it.each<[string, () => readonly Subject[]]>([
+    ["a Release", () => release({ chart: notes })],
+    ["a HelmRelease", () => yaml(fluxFile({}))],
+  ])("is refused if a patch moves the pod of %s", async (_, subjects) => {
+    const spec = { template: { spec: { nodeSelector: { "hybrid.cluster/site": "home" } } } };
+    const inputs = { metadata, spec };
+    const patch = { type: "kubernetes:apps/v1:DeploymentPatch", name: "move", inputs };
+
+    expect(refusing(await messagesOn(subjects()))).toEqual([]);
+    expect((await messagesOn([...subjects(), patch]))["storage-belongs-to-its-site"]).toEqual([
+      expect.stringContaining("(after the patch 'move')"),
+    ]);
   });
 
   it("is refused although the release is deployed, and passes with what the messages offer", async () => {

@@ -1,6 +1,7 @@
 import type { ResourceValidationPolicy } from "@pulumi/policy";
 import { type Release, releaseOf } from "../read/releases";
-import { resourceRule, type RuleTexts, type Settings, type Threshold } from "./rule";
+import { releaseRule } from "./releaseRule";
+import type { RuleTexts, Settings, Threshold } from "./rule";
 import { formatJson } from "../../config/base/values";
 import { checkEach } from "./unknown";
 
@@ -17,7 +18,7 @@ export function chartRule<T extends Readonly<Record<string, Threshold>>>(
   chartName: string,
   wanted: (settings: Settings<T>, release: Release) => readonly WantedValue[],
 ): ResourceValidationPolicy {
-  return resourceRule(texts, (resource, settings, report) => {
+  return releaseRule(texts, (resource, settings, report) => {
     const release = releaseOf(resource);
     if (release?.chartName !== chartName) return;
     checkEach(wanted(settings, release), ({ path, expected, isRight }) => {

@@ -6,6 +6,7 @@ import type {
 import { insideOf } from "../read/contents/inside";
 import { type Contents, programContents } from "../read/contents/programContents";
 import { isOpaqueRelease } from "../read/contents/sources";
+import { patchesOn } from "../read/patches/changes";
 import { programInputs } from "./program";
 import {
   type Finding,
@@ -16,24 +17,21 @@ import {
   type Settings,
   stackRule,
   type Threshold,
+  withAssumed,
+  withPatchesNamed,
 } from "./rule";
 import { checkEach } from "./unknown";
 
 type Thresholds = Readonly<Record<string, Threshold>>;
 
-/** Adds what the pack has assumed about the resource of a finding. */
-function withAssumptionsInActual(finding: Finding, { assumptions }: Contents): Finding {
-  const assumed = assumptions.get(finding.urn ?? "");
-  if (assumed === undefined) return finding;
-  return { ...finding, actual: `${finding.actual} (assumed: ${assumed.join("; ")})` };
-}
-
-/** The owner cannot edit a rendered object, so its fix names the chart or the directory. */
+/** The owner cannot edit a rendered object, so its fix names the chart or the directory, unless a patch changes it. */
 function withSourceInFix(finding: Finding, { inputs }: Contents, generalFix: string): Finding {
   const resource = inputs.find(({ urn }) => urn === finding.urn);
-  const inside = resource && insideOf(resource);
+  if (resource === undefined) return finding;
+  const inside = insideOf(resource);
   const isOfRenderedObject = inside?.isRendered === true && inside.subject !== finding.subject;
   if (!isOfRenderedObject || finding.allowedIn !== undefined) return finding;
+  if (patchesOn(resource, finding.subject).length > 0) return finding;
   const fix = finding.fix ?? generalFix;
   return { ...finding, fix: `in the values or files of ${inside.subject}, ${fix}` };
 }
@@ -49,7 +47,8 @@ export function contentRule<T extends Thresholds>(
   const ruleOn = (contents: Contents): StackValidationPolicy =>
     stackRule(texts, (resources, settings, report) => {
       check({ inputs: contents.inputs, resources }, settings, (found) => {
-        const finding = withAssumptionsInActual(found, contents);
+        const assumed = withAssumed(found, contents.assumptions.get(found.urn ?? ""));
+        const finding = withPatchesNamed(assumed, contents.inputs);
         report({
           offersExemption: true,
           ...withSourceInFix(finding, contents, texts.remediationSteps),

@@ -3,6 +3,14 @@ import { named } from "./namedResource";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { noteShape } from "./programShape";
 
+/** A resource that only the pack knows: the `Release` that stands for a HelmRelease. */
+interface Derived {
+  readonly resource: ResourceValidationArgs;
+  /** The resource at which the engine shows its findings. */
+  readonly holderUrn: string;
+  readonly assumptions: readonly string[];
+}
+
 /**
  * Inputs of all resources of a run, collected while they register. Rules that compare resources need
  * them: the outputs of Kubernetes resources are empty until the cluster exists.
@@ -11,6 +19,7 @@ class ProgramInputs {
   readonly #resources = new Map<string, ResourceValidationArgs>();
   /** One list for all rules, which is the key of their caches. */
   #list: readonly ResourceValidationArgs[] | undefined;
+  readonly #derived = new Map<string, Derived>();
   readonly #messages = new Set<string>();
 
   /** Adds a resource. Every resource rule does, so that no rule depends on another one. */
@@ -18,12 +27,24 @@ class ProgramInputs {
     // The stack is the first resource of every run.
     if (resource.type === resourceType.stack) {
       this.#resources.clear();
+      this.#derived.clear();
       this.#messages.clear();
     }
     if (this.#resources.get(resource.urn)?.props === resource.props) return;
     noteShape(resource);
     this.#resources.set(resource.urn, resource);
     this.#list = undefined;
+  }
+
+  public noteDerived(derived: Derived): void {
+    // A HelmRelease can be in the chart of another one.
+    const holderUrn = this.#derived.get(derived.holderUrn)?.holderUrn ?? derived.holderUrn;
+    this.#derived.set(derived.resource.urn, { ...derived, holderUrn });
+  }
+
+  /** By URN. */
+  public get derived(): ReadonlyMap<string, Derived> {
+    return this.#derived;
   }
 
   /** Whether this run has not had the message before. */

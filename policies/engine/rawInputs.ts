@@ -4,7 +4,7 @@ import { secretSignature, signatureKey, unknownValue } from "../../config/base/p
 import { isRecord, withoutNulls } from "../../config/base/values";
 import { named } from "./namedResource";
 import { programInputs } from "./program";
-import { markedProperties } from "./readOnce";
+import { markedProperties, noteMarks } from "./readOnce";
 import { throwingOnUnknown } from "./unknown";
 
 /** Inputs as plain data: with nulls, the marks of secrets, and `unknownValue` for each unknown value. */
@@ -48,9 +48,18 @@ export function rawInputsOf(urn: string): RawInputs {
 export const revealed = (value: unknown): unknown =>
   isSecret(value) ? revealed(value["value"]) : mapChildren(value, revealed);
 
+/** The resource as the SDK would pass it with other inputs. */
+export function withMarkedInputs<Resource extends ResourceValidationArgs>(
+  resource: Resource,
+  inputs: RawInputs,
+): Resource {
+  const props = throwingOnUnknown(withoutNulls(revealed(inputs)) as object);
+  noteMarks(props, inputs);
+  return { ...resource, props };
+}
+
 /** The resource with other inputs, in the form in which the rules read them. */
 export const withInputs = <Resource extends ResourceValidationArgs>(
   resource: Resource,
   inputs: RawInputs,
-): Resource =>
-  named({ ...resource, props: throwingOnUnknown(withoutNulls(revealed(inputs)) as object) });
+): Resource => named(withMarkedInputs(resource, inputs));

@@ -30,6 +30,11 @@ function secretPaths(value: unknown, path = ""): readonly string[] {
 export const markedProperties = (properties: object): unknown =>
   sentProperties.get(properties)?.toJavaScript();
 
+/** Gives their marks to properties that the engine has not sent. */
+export function noteMarks(properties: object, marked: object): void {
+  sentProperties.set(properties, { toJavaScript: () => marked });
+}
+
 /** Whether the program marks the value at a path of a resource as secret. The SDK removes the marks. */
 export function isSecretAt(properties: object, path: string): boolean {
   return secretPaths(markedProperties(properties)).some(

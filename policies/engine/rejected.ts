@@ -3,7 +3,8 @@ import { repositoryOf } from "../read/images";
 import { eachObject } from "../read/kubernetesObjects";
 import { machineOf } from "../read/machines";
 import { releaseOf } from "../read/releases";
-import { resourceRule, type RuleTexts } from "./rule";
+import { releaseRule } from "./releaseRule";
+import type { RuleTexts } from "./rule";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { collectUnknowns } from "./unknown";
 import { toText, valueAt } from "../../config/base/values";
@@ -54,9 +55,6 @@ function eachTrace(
         visit(group, "API group", subject);
         if (kind === "StorageClass")
           visit(String(valueAt(object, "provisioner")), "provisioner", subject);
-        if (kind === "HelmRelease") {
-          visit(String(valueAt(object, "spec", "chart", "spec", "chart")), "chart", subject);
-        }
       });
     },
     () => {
@@ -76,7 +74,7 @@ export const rejectionRule = (
   texts: Omit<RuleTexts<never>, "thresholds">,
   rejected: readonly Rejected[],
 ): ResourceValidationPolicy =>
-  resourceRule({ ...texts, thresholds: {} }, (resource, _settings, report) => {
+  releaseRule({ ...texts, thresholds: {} }, (resource, _settings, report) => {
     const reported = new Set<string>();
     eachTrace(resource, (trace, place, subjectOf) => {
       for (const { name, why, trace: pattern } of rejected) {

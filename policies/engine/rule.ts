@@ -9,6 +9,8 @@ import {
   type StackValidationPolicy,
 } from "@pulumi/policy";
 import { offeredExemption } from "../../config/problems/exemption";
+import { declaredInputs } from "../read/contents/declaredInputs";
+import { changesOf } from "../read/patches/changes";
 import {
   type Exempting,
   exemptionsSchema,
@@ -124,6 +126,22 @@ function messageOf(finding: Finding, texts: RuleTexts<Thresholds>, urn: string):
   return text + offerLine({ exemptions: [offeredExemption(rule, subject)] });
 }
 
+/** Adds what the pack has assumed about the resource of a finding. */
+export function withAssumed(finding: Finding, assumptions: readonly string[] = []): Finding {
+  if (assumptions.length === 0) return finding;
+  return { ...finding, actual: `${finding.actual} (assumed: ${assumptions.join("; ")})` };
+}
+
+/** Names the patches of the object of a finding. */
+export function withPatchesNamed(finding: Finding, inputs: Program["inputs"]): Finding {
+  const resource = inputs.find(({ urn }) => urn === finding.urn);
+  const patches = (resource ? changesOf(resource).patches : [])
+    .filter(({ target }) => finding.subject.startsWith(target))
+    .map(({ shown }) => shown);
+  if (patches.length === 0) return finding;
+  return { ...finding, actual: `${finding.actual} (after ${patches.join(" and ")})` };
+}
+
 /** @param ownUrn the resource that a rule about single resources reads */
 function reporter(
   texts: RuleTexts<Thresholds>,
@@ -137,11 +155,12 @@ function reporter(
   return (finding) => {
     if (isExempt(configured.exemptions ?? [], finding.subject)) return;
     const { urn = ownUrn } = finding;
-    const message = messageOf(finding, texts, urn);
+    const derived = programInputs.derived.get(urn);
+    const message = messageOf(withAssumed(finding, derived?.assumptions), texts, urn);
     // An object of a YAML file registers with the file, and as a resource of its own.
     const isRepeated =
       urn.includes("kubernetes:yaml") && !programInputs.isFirstReport(`${name} ${message}`);
-    if (!isRepeated) report(message, finding.urn);
+    if (!isRepeated) report(message, derived?.holderUrn ?? finding.urn);
   };
 }
 
@@ -195,12 +214,22 @@ export interface Program {
   readonly resources: readonly PolicyResource[];
 }
 
-/** A rule that compares resources by their inputs. It runs at the end of the preview. */
+/** A rule that compares resources by their inputs. It reads the `declaredInputs` at the end of the preview. */
 export function programRule<T extends Thresholds>(
   texts: RuleTexts<T>,
   check: (program: Program, settings: Settings<T>, report: Report) => void,
 ): StackValidationPolicy {
-  return stackRule(texts, (resources, settings, report) => {
-    check({ inputs: programInputs.resources, resources }, settings, report);
-  });
+  const ruleOn = (inputs: Program["inputs"]): StackValidationPolicy =>
+    stackRule(texts, (resources, settings, report) => {
+      check({ inputs, resources }, settings, (finding) => {
+        report(withPatchesNamed(finding, inputs));
+      });
+    });
+  return {
+    ...metadata(texts),
+    validateStack: async (stack, reportViolation) => {
+      const inputs = await declaredInputs(programInputs.resources, stack.resources);
+      await ruleOn(inputs).validateStack(stack, reportViolation);
+    },
+  };
 }

@@ -44,7 +44,8 @@ interface Parts extends Readonly<Record<"subject" | "actual" | "expected", strin
 /** The texts of a resource. The arguments of a chart can be in a child that carries them. */
 function textsAt(urn: string): Texts {
   const carrier = carrierOf(urn, [...programInputs.byUrn.values()]);
-  const resource = carrier ?? programInputs.byUrn.get(urn);
+  const resource =
+    carrier ?? programInputs.byUrn.get(urn) ?? programInputs.derived.get(urn)?.resource;
   return resource ? textsOf(resource) : { clear: [], secrets: [], fields: [], keys: [] };
 }
 

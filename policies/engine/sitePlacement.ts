@@ -96,6 +96,8 @@ function fixFor(
   { inputs }: Program,
   resource: ResourceValidationArgs,
 ): string {
+  if (workload.placedBy !== undefined)
+    return `select only the site ${site} in ${workload.placedBy}, or remove that patch.`;
   const app = appOf(resource);
   const hasVolumes = (known(() => volumesOf(workload, inputs))?.value.length ?? 0) > 0;
   if (app) {

@@ -1,5 +1,6 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { bundledObjects } from "./yamlBundles";
+import { afterPatches, changesOf } from "./patches/changes";
 import { showingOnce } from "../engine/oncePerResource";
 import { checkEach, known, collectUnknowns } from "../engine/unknown";
 import { elementReaders, lazyRecord, textOrEmpty, valueAt } from "../../config/base/values";
@@ -49,11 +50,24 @@ function named(
   }) as unknown as KubernetesObject;
 }
 
+/** Reads no name, which can be unknown. */
+const withObject = (manifest: KubernetesObject, object: unknown): KubernetesObject =>
+  Object.defineProperties({} as KubernetesObject, {
+    ...Object.getOwnPropertyDescriptors(manifest),
+    object: { value: object, enumerable: true },
+  });
+
 function showObjects(
   resource: ResourceValidationArgs,
   visit: (object: KubernetesObject) => void,
 ): void {
   const { type, name, props } = resource;
+  const { patches, replaced } = changesOf(resource);
+  const showChanged = (manifest: KubernetesObject): void => {
+    if (replaced.length > 0 && replaced.includes(manifest.subject)) return;
+    const own = patches.filter(({ target }) => target === manifest.subject);
+    visit(own.length === 0 ? manifest : withObject(manifest, afterPatches(manifest.object, own)));
+  };
   /** Items of a typed list may omit their kind. */
   const showItem = (item: unknown, fallback: string, group = "", kind = ""): void => {
     const ownGroup = /^(.*)\//.exec(textOrEmpty(valueAt(item, "apiVersion")))?.[1];
@@ -61,7 +75,7 @@ function showObjects(
   };
   const show = (group: string, kind: string, fallback: string, object: unknown): void => {
     if (!kind.endsWith("List") || valueAt(object, "items") === undefined) {
-      visit(named(group, kind, fallback, object));
+      showChanged(named(group, kind, fallback, object));
       return;
     }
     collectUnknowns(
@@ -90,4 +104,9 @@ export function objectsOf(
     if (kinds.includes(object.kind)) found.push(object);
   });
   return found;
+}
+
+/** Whether two namespaces are the same, or one of them is unknown. */
+export function mayBeIn(first: () => string, second: () => string): boolean {
+  return known(() => (first() || "default") === (second() || "default"))?.value ?? true;
 }

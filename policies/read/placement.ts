@@ -3,6 +3,8 @@ import type { ResourceValidationArgs } from "@pulumi/policy";
 import { allocatable } from "./capacity";
 import { listAt } from "../../config/base/lists";
 import { type MachineDocument, machineDocuments, ofKind, settingAt } from "./machineDocuments";
+import { type AppliedPatch, patchesOn } from "./patches/changes";
+import { merged } from "./patches/merged";
 import type { SchedulerNode, Taint } from "../../config/base/scheduling";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { isRecord, textOrEmpty, valueAt } from "../../config/base/values";
@@ -58,15 +60,29 @@ function labelsInPatches(documents: readonly MachineDocument[]): Record<string, 
   return Object.fromEntries(entries.map(([key, value]) => [key, String(value)]));
 }
 
+const hardTaints = (list: unknown): Taint[] =>
+  listAt(list)
+    .map((taint) => ({
+      key: String(valueAt(taint, "key")),
+      value: textOrEmpty(valueAt(taint, "value")),
+      effect: String(valueAt(taint, "effect")),
+    }))
+    .filter(({ effect }) => effect !== "PreferNoSchedule");
+
+const cordon: Taint = { key: "node.kubernetes.io/unschedulable", value: "", effect: "NoSchedule" };
+
+/** A `NodePatch` can change the label of the site, but not where the node is. */
+function withNodePatch(node: ProgramNode, { object }: AppliedPatch): ProgramNode {
+  const labels = merged(node.labels, valueAt(object, "metadata", "labels"));
+  const taints = [...(node.taints ?? []), ...hardTaints(valueAt(object, "spec", "taints"))];
+  if (valueAt(object, "spec", "unschedulable") === true) taints.push(cordon);
+  return { ...node, labels: labels as ProgramNode["labels"], taints };
+}
+
 /** Taints of a node by its patches. Talos taints control planes unless they may run workloads. */
 function taintsInPatches(documents: readonly MachineDocument[], role: unknown): readonly Taint[] {
   const kubelet = ["machine", "kubelet", "extraConfig", "registerWithTaints"] as const;
-  const own = listAt(settingAt(documents, ...kubelet)).map((taint) => ({
-    key: String(valueAt(taint, "key")),
-    value: textOrEmpty(valueAt(taint, "value")),
-    effect: String(valueAt(taint, "effect")),
-  }));
-  const taints = own.filter(({ effect }) => effect !== "PreferNoSchedule");
+  const taints = hardTaints(settingAt(documents, ...kubelet));
   const rejectsWorkloads =
     role === "controlplane" &&
     settingAt(documents, "cluster", "allowSchedulingOnControlPlanes") !== true;
@@ -115,7 +131,8 @@ function readNodes(resources: readonly ResourceValidationArgs[]): readonly Progr
       const kubelet = (key: string): unknown =>
         settingAt(documents, "machine", "kubelet", "extraConfig", key);
       const size = (resource: string): number => allocatable(resource, node, resources, kubelet);
-      return { name: hostname, site, labels, taints, allocatable: size };
+      const declared = { name: hostname, site, labels, taints, allocatable: size };
+      return patchesOn(node, hostname).reduce(withNodePatch, declared);
     });
   return nodes.length > 0 ? nodes : anyNodes;
 }

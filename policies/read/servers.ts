@@ -34,14 +34,14 @@ const serverKinds = new Set([
   "Service",
 ]);
 
-/** The workload with the placement of the catalogue's server that it runs. The stack file places those of the platform. */
+/** The workload with the placement of the catalogue's server that it runs. The stack file places those of the platform, unless a patch does. */
 export function withServerPlacement(
   workload: Workload,
   resource: ResourceValidationArgs,
 ): Workload {
   const { kind, chart } = workload;
-  const mayBeOwnersServer = chart === undefined && serverKinds.has(kind) && !isOfPlatform(resource);
-  if (!mayBeOwnersServer) return workload;
+  const isPlacedByOwner = !isOfPlatform(resource) || workload.placedBy !== undefined;
+  if (chart !== undefined || !serverKinds.has(kind) || !isPlacedByOwner) return workload;
   const placement = serverOf(workload)?.placement;
   if (placement === undefined) return workload;
   // Only a StatefulSet gives members their stable names.

@@ -16,6 +16,8 @@ export interface Workload {
   readonly isKnownByImage?: true;
   /** False where neither a value nor a field sets the placement. */
   readonly isPlaceable: boolean;
+  /** The patch that selects its nodes, such as `the patch 'at-home'`. */
+  readonly placedBy?: string | undefined;
   /** Key under which the owner sets a field of the pods, such as `values.webhook.nodeSelector`. */
   readonly keyOf: (field: string) => string;
   /** The Kubernetes PodSpec, without what a chart sets by itself. */

@@ -6,6 +6,8 @@ import { firstOf, isOn, type Release, releaseOf } from "./releases";
 import { isOfHybrid } from "./ancestry";
 import { dataClaims, replicasIn } from "./operatorClaims";
 import { operatorPods } from "./operatorPods";
+import { type AppliedPatch, patchesOn } from "./patches/changes";
+import { merged } from "./patches/merged";
 import { checkEach, collectUnknowns, known } from "../engine/unknown";
 import { elementReaders, isRecord, lazyRecord, valueAt } from "../../config/base/values";
 import { type VisibleWorkload, visibleWorkloads } from "./visibleWorkloads";
@@ -324,6 +326,46 @@ function ofObject(object: KubernetesObject): Workload[] {
   return manifestWorkloads(object);
 }
 
+/** The workload of a chart of the catalogue, after a patch of its object. */
+function withPatch(workload: Workload, { object }: AppliedPatch): Workload {
+  const spec = valueAt(object, "spec");
+  if (spec === undefined) return workload;
+  const patch = valueAt(object, ...(templatePaths[workload.kind] ?? []), "spec");
+  const replicas = (): number => replicasIn(valueAt(spec, "replicas") ?? workload.replicas());
+  const claims = (): readonly ClaimSpec[] =>
+    workload.kind === "StatefulSet"
+      ? workload.claims().map((claim) => ({ ...claim, count: replicas() }))
+      : workload.claims();
+  return {
+    ...workload,
+    spec: merged(workload.spec, spec),
+    podSpec: merged(workload.podSpec, patch, "template.spec"),
+    replicas,
+    claims: () => [...claims(), ...claimTemplates(undefined, patch, replicas)],
+  };
+}
+
+/** A fix names the patch that sets a field of the pods. */
+function withPatchedKeys(workload: Workload, patches: readonly AppliedPatch[]): Workload {
+  const path = templatePaths[workload.kind];
+  if (patches.length === 0 || path === undefined) return workload;
+  const setterOf = (...fields: readonly string[]): string | undefined =>
+    patches.findLast(({ object }) => {
+      const keys = Object.keys(valueAt(object, ...path, "spec") ?? {});
+      return fields.some((field) => keys.includes(field));
+    })?.shown;
+  const placedBy = setterOf("nodeName", "nodeSelector", "affinity");
+  return {
+    ...workload,
+    placedBy,
+    isPlaceable: workload.isPlaceable || placedBy !== undefined,
+    keyOf: (field) => {
+      const setter = setterOf(field);
+      return setter ? `${[...path, "spec", field].join(".")} of ${setter}` : workload.keyOf(field);
+    },
+  };
+}
+
 function visitWorkloads(
   resource: ResourceValidationArgs,
   visit: (workload: Workload) => void,
@@ -331,12 +373,18 @@ function visitWorkloads(
   const release = releaseOf(resource);
   if (release !== undefined) {
     checkEach<VisibleWorkload>(release.chart?.workloads ?? visibleWorkloads(release), (entry) => {
-      checkEach(ofChart(release, entry), visit);
+      checkEach(ofChart(release, entry), (workload) => {
+        const patches = patchesOn(resource, workload.subject);
+        visit(withPatchedKeys(patches.reduce(withPatch, workload), patches));
+      });
     });
     return;
   }
   eachObject(resource, (object) => {
-    checkEach([...ofObject(object), ...operatorPods(object, () => isOfHybrid(resource))], visit);
+    const workloads = [...ofObject(object), ...operatorPods(object, () => isOfHybrid(resource))];
+    checkEach(workloads, (workload) => {
+      visit(withPatchedKeys(workload, patchesOn(resource, workload.subject)));
+    });
   });
 }
 

@@ -30,8 +30,7 @@ describe("Pulumi.prod.yaml", () => {
     expect(validate(sections).settings?.nodes).toEqual(newNodes);
   });
 
-  // The block of the policy has several lines, and tests/engine/packContents.test.ts switches it on.
-  const comments = text.replace(/# hybrid:policy:[^]*/, "").match(/# +[a-z]\w*:( .*)?$/gm) ?? [];
+  const comments = text.match(/# +[a-z]\w*:( .*)?$/gm) ?? [];
 
   test.each(comments.filter((comment) => !comment.includes("yours")))(
     "is valid without the comment mark of '%s'",

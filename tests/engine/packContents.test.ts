@@ -8,6 +8,7 @@ import { EngineProject } from "../support/engine";
 
 const custom = `import * as hcloud from "@pulumi/hcloud";
 import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
 
 const home = { "hybrid.cluster/site": "home" };
 const metadata = { namespace: "default" };
@@ -34,6 +35,19 @@ export default function ({ inCluster, providers }) {
   new k8s.helm.v4.Chart("moved", { chart: "moved" }, { ...inCluster, transforms: [() => undefined] });
   new k8s.helm.v3.Chart("changed", { chart: "changed", transformations: [() => undefined] }, inCluster);
 
+  const flux = { name: "authentik", namespace: "default" };
+  const source = { apiVersion: "source.toolkit.fluxcd.io/v1", kind: "HelmRepository", metadata: flux, spec: { url: repositoryOpts.repo } };
+  const repository = new k8s.apiextensions.CustomResource("charts", source, inCluster);
+  const sourceRef = { kind: "HelmRepository", name: repository.metadata.name };
+  const values = { ...login.values, authentik: { secret_key: pulumi.secret("quiet-password") } };
+  const release = { chart: { spec: { chart: "authentik", version: "2025.8.4", sourceRef } }, values };
+  new k8s.apiextensions.CustomResource("authentik", { apiVersion: "helm.toolkit.fluxcd.io/v2", kind: "HelmRelease", metadata: flux, spec: release }, inCluster);
+
+  const certManager = { name: "cert-manager", namespace: "cert-manager" };
+  const nodeSelectorTerms = [{ matchExpressions: [{ key: "hybrid.cluster/site", operator: "In", values: ["home"] }] }];
+  const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
+  new k8s.apps.v1.DeploymentPatch("at-home", { metadata: certManager, spec: { template: { spec: { nodeSelector: home, affinity } } } }, inCluster);
+
   new k8s.yaml.v2.ConfigGroup("media", { files: ["custom/k8s/*.yaml"] }, inCluster);
 
   const builder = { serverType: "ccx63", location: "hil", image: "debian-13" };
@@ -51,11 +65,9 @@ metadata: { name: media }
 spec: { accessModes: [ReadWriteOnce], storageClassName: hcloud-volumes, resources: { requests: { storage: 2Ti } } }
 `;
 
-/** With the comment of the example switched on. */
-const stackFile = `${readFileSync(path.join(root, "Pulumi.prod.yaml"), "utf8").replace(
-  /^ {2}# hybrid:policy:\n(?: {2}# .*\n)+/m,
-  (comment) => comment.replaceAll("# ", ""),
-)}    exemptions:
+const stackFile = `${readFileSync(path.join(root, "Pulumi.prod.yaml"), "utf8")}
+  hybrid:policy:
+    exemptions:
       - { rule: load-balancers-are-served, resource: Service 'default/monitor', reason: in another cluster, expires: "2999-12-31" }
   hybrid:apps:
     - { use: gitea, hostname: git.example.org, site: vps }
@@ -91,6 +103,8 @@ afterAll(() => {
 it.each([
   ["storage-belongs-to-its-site", "Deployment 'default/recipes': .*hcloud-volumes \\(assumed: "],
   ["critical-services-stay-on-vps", "'login' \\(kubernetes:helm.sh/v4:Chart\\) Deployment"],
+  ["critical-services-stay-on-vps", "HelmRelease 'default/authentik' Deployment"],
+  ["critical-services-stay-on-vps", "release 'cert-manager' .*after the patch 'at-home'"],
   ["claims-per-site-are-bounded", "volumes of site vps: are \\d+ with 2\\d\\d\\d GiB"],
   ["monthly-cost-is-within-budget", "server 'builder': has no price as ccx63 in hil"],
   ["heavy-services-stay-at-home", "Deployment 'gitea/gitea': may run on talos-vps"],
@@ -98,6 +112,11 @@ it.each([
   ["load-balancers-are-served", "Service 'default/other': "],
 ])("%s refuses %s", (rule, finding) => {
   expect(violations).toMatch(RegExp(`^ {4}${rule}: .*\\n(?: {6}.*\\n)*? {6}${finding}`, "m"));
+});
+
+it("finds the source of a HelmRelease by an Output, and takes its secret for no literal", () => {
+  expect(advisories).not.toContain("does not declare HelmRepository");
+  expect(violations).not.toContain("credentials-are-not-literals");
 });
 
 it("exempts an object by its Pulumi name", () => {

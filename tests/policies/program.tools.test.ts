@@ -211,6 +211,7 @@ describe("the program without Hetzner, with its preset", () => {
     expect(Object.fromEntries(missed)).toEqual({
       // There is no other site for these pods.
       "heavy-services-stay-at-home": 4,
+      "sites-are-required-not-preferred": 2,
       // Its control planes run workloads.
       "pods-can-be-scheduled": 1,
       // The rule applies only beside a VPS.

@@ -5,7 +5,7 @@ import { type Subject, violationsOf } from "./violationsOf";
 export type Messages = Readonly<Record<string, readonly string[]>>;
 
 const judging = rules.filter(({ name }) =>
-  /^(critical|heavy|pods-can|placement|quorum-members|charts-are-known|hetzner|storage|claims|volumes|monthly|unchecked)/.test(
+  /^(critical|heavy|sites-are|pods-can|placement|quorum-members|charts-are-known|hetzner|storage|claims|volumes|monthly|unchecked)/.test(
     name,
   ),
 );

@@ -34,7 +34,6 @@ const previewCommand = ["preview", "--summary", summaryFile];
 /** What the pack cannot check fails the preview, so no workload passes unread. */
 function setLimits(owner: Owner, { volumes, gib, euros }: Limits): void {
   const rules = {
-    "heavy-services-stay-at-home": "mandatory",
     "charts-are-known": "mandatory",
     "placement-is-checked": "mandatory",
     "hetzner-volumes-are-capped": { maximumVolumes: volumes },
@@ -213,7 +212,7 @@ async function run(context: DrillContext): Promise<void> {
 export const spellingsDrill: Declaration = {
   name: "spellings",
   description:
-    "generated workloads get the same verdict and cost as plain resources, charts, Kustomize and YAML: SEED=<number>",
+    "generated workloads get the same verdict and cost as plain resources, patches, charts, HelmReleases, Kustomize and YAML: SEED=<number>",
   tools: ["pulumi", "talosctl", "helm", "kubectl"],
   run,
 };

@@ -1,4 +1,5 @@
 import { stringify } from "yaml";
+import { siteLabelKey } from "../../../config/base/kubernetes/siteLabel";
 import { archiveOf, chartVersion, folderOf } from "../../grounds/ownCode/charts";
 import { expression, plainResource, resource, writeIn } from "../../grounds/ownCode/program";
 import {
@@ -50,6 +51,49 @@ const chart =
     return [resource(`k8s.${type}`, workload.name, { ...args, values: valuesOf(workload, names) })];
   };
 
+/** The objects have the pods at the other site. */
+const patched: Writer = (workload, names, index, place) => {
+  const { name, kind, podSite } = workload;
+  const elsewhere: Workload = { ...workload, podSite: podSite === "vps" ? "home" : "vps" };
+  const spec = { template: { spec: { nodeSelector: { [siteLabelKey]: podSite } } } };
+  const patch = { metadata: { name, namespace: "default" }, spec };
+  return [
+    ...plain(elsewhere, names, index, place),
+    resource(`k8s.apps.v1.${kind}Patch`, name, patch),
+  ];
+};
+
+/** The values are in a ConfigMap, except for the names, which can be Outputs. */
+const helmRelease: Writer = (workload, names, index, { host }) => {
+  const { name } = workload;
+  const metadata = { name, namespace: "default" };
+  const flux = (apiVersion: string, kind: string, spec: object): string =>
+    resource("k8s.apiextensions.CustomResource", name, { apiVersion, kind, metadata, spec });
+  const source = (kind: string, spec: object): string =>
+    flux("source.toolkit.fluxcd.io/v1", kind, spec);
+  const release = (spec: object): string =>
+    flux("helm.toolkit.fluxcd.io/v2", "HelmRelease", {
+      ...spec,
+      valuesFrom: [{ kind: "ConfigMap", name }],
+      values: names,
+    });
+  const data = { "values.yaml": stringify(valuesOf(workload)) };
+  const values = resource("k8s.core.v1.ConfigMap", name, { metadata, data });
+  if (index % 2 === 0) {
+    const sourceRef = { kind: "HelmRepository", name };
+    return [
+      values,
+      source("HelmRepository", { url: `http://${host}` }),
+      release({ chart: { spec: { chart: chartName, version: chartVersion, sourceRef } } }),
+    ];
+  }
+  return [
+    values,
+    source("OCIRepository", { url: `oci://${host}/${chartName}`, ref: { tag: chartVersion } }),
+    release({ chartRef: { kind: "OCIRepository", name } }),
+  ];
+};
+
 /**
  * A workload at home gets a class, and a Deployment gets a claim. Their names are unknown in the preview.
  * A class of Hetzner cannot have a generated name.
@@ -82,6 +126,8 @@ const writers: readonly (readonly [string, Writer])[] = [
   ["helm.v3.Release", chart("helm.v3.Release")],
   ["helm.v4.Chart", chart("helm.v4.Chart")],
   ["helm.v3.Chart", chart("helm.v3.Chart", "path", "fetchOpts")],
+  ["helm.toolkit.fluxcd.io HelmRelease", helmRelease],
+  ["patches", patched],
 ];
 
 const inCode: readonly Spelling[] = writers

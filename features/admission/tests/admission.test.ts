@@ -64,7 +64,9 @@ describe("the pack", () => {
     const refusing = [];
     for (const rule of mandatory.filter(({ name }) => mirrored.includes(name))) {
       const { violations } = await violationsOf(rule, [...base, subjectOf(object)]);
-      if (violations.length > 0) refusing.push(rule.name);
+      // Admission gets the workloads of a chart later, as objects of their own.
+      const ofObject = violations.filter((message) => !/^HelmRelease '\S+' \w+ '/.test(message));
+      if (ofObject.length > 0) refusing.push(rule.name);
     }
     expect(refusing).toEqual(rules);
   });

@@ -45,6 +45,8 @@ export const unmirrored: Readonly<Record<string, readonly string[]>> = {
   "It compares the placement of pods with the labels and taints of all nodes.": [
     "losing-one-vps-keeps-services",
     "critical-services-stay-on-vps",
+    "heavy-services-stay-at-home",
+    "sites-are-required-not-preferred",
     "pods-can-be-scheduled",
     "quorum-members-are-split-over-sites",
     "device-plugin-stays-on-gpu-nodes",

@@ -29,6 +29,10 @@ const references: readonly Reference[] = [
   { path: /\.storageClass(Name)?$/, type: /:StorageClass$/ },
   { path: /\.volumeName$/, type: /:PersistentVolume$/ },
   { path: /^(metadata\.)?namespace$/, type: /:Namespace$/ },
+  { path: /^spec\.targetNamespace$/, type: /:Namespace$/ },
+  { path: /\.sourceRef\.name$/, type: /:HelmRepository$/ },
+  { path: /^spec\.chartRef\.name$/, type: /:(OCIRepository|HelmChart)$/ },
+  { path: /^spec\.valuesFrom\.\d+\.name$/, type: /:(ConfigMap|Secret)$/ },
   { path: /\.runtimeClassName$/, type: /:RuntimeClass$/ },
   { path: /\.scaleTargetRef\.name$/, type: /:(StatefulSet|Deployment)$/ },
 ];

@@ -11,6 +11,7 @@ import { shownResource } from "../../engine/namedResource";
 import { type RawInputs, rawInputsOf, withInputs } from "../../engine/rawInputs";
 import { assumedValues } from "../../engine/uncheckedValues";
 import { known } from "../../engine/unknown";
+import { type WithHelmReleases, withHelmReleases } from "../flux/helmReleases";
 import { releaseOf } from "../releases";
 import { type Assumption, assumptionsOf, withAssumptions } from "./assumedNames";
 import { lookInside, type Source } from "./lookInside";
@@ -22,9 +23,7 @@ type Inputs = readonly ResourceValidationArgs[];
 const timeoutSeconds = 120;
 const parallelSources = 8;
 
-export interface Contents {
-  /** The registered list itself, if no resource has objects inside or an assumed name. */
-  readonly inputs: Inputs;
+export interface Contents extends WithHelmReleases {
   /** By URN, what the pack has assumed about a resource. */
   readonly assumptions: ReadonlyMap<string, readonly string[]>;
 }
@@ -96,18 +95,21 @@ async function readContents(
   }
   const opened = sources.length > 0 ? await lookInsideAll(sources, registered) : [];
   for (const resource of opened) replaced.set(resource.urn, resource);
-  if (replaced.size === 0) return { inputs: registered, assumptions };
-  return {
-    inputs: registered.map((resource) => replaced.get(resource.urn) ?? resource),
-    assumptions,
-  };
+  const inputs =
+    replaced.size === 0
+      ? registered
+      : registered.map((resource) => replaced.get(resource.urn) ?? resource);
+  const withFlux = await withHelmReleases(inputs, (releases) =>
+    lookInsideAll(releases, registered),
+  );
+  return { ...withFlux, assumptions };
 }
 
 const readings = new WeakMap<Inputs, Promise<Contents>>();
 
 /**
  * The program as the rules on placement, volumes and cost read it: with the objects inside of charts, Kustomize
- * directories and YAML, and with the names that Outputs stand for.
+ * directories, YAML and HelmReleases, with the patches applied, and with the names that Outputs stand for.
  */
 export function programContents(
   registered: Inputs,

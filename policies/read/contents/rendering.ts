@@ -10,6 +10,10 @@ export interface Rendering {
 /** No rule on placement or volumes reads these, and they can have megabytes. */
 const unread = /^kind: *"?(CustomResourceDefinition|ConfigMap|Secret)"?\s*$/m;
 
+/** A HelmRelease takes values from ConfigMaps and Secrets. */
+const helmRelease = /^kind: *"?HelmRelease"?\s*$/m;
+const ofValues = /^kind: *"?(ConfigMap|Secret)"?\s*$/m;
+
 /** The kinds without a namespace that those rules read. */
 const ofCluster = /^(StorageClass|PersistentVolume|Namespace|Node|RuntimeClass|Mutating\w+)$/;
 
@@ -31,9 +35,11 @@ const documentSeparator = /^---[ \t]*\r?$/m;
 const mayBeJudged = (text: string): boolean => /^---/m.test(text) || !unread.test(text);
 
 /** The objects in the output of Helm or Kustomize that can decide on placement or volumes. */
-export const judgedObjects = (text: string, namespace: string): readonly Manifest[] =>
-  text
+export function judgedObjects(text: string, namespace: string): readonly Manifest[] {
+  const needsValues = helmRelease.test(text);
+  return text
     .split(documentSeparator)
-    .filter(mayBeJudged)
+    .filter((document) => mayBeJudged(document) || (needsValues && ofValues.test(document)))
     .flatMap(manifestsIn)
     .map((object) => inNamespace(object, namespace));
+}

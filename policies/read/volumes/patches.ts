@@ -1,18 +1,9 @@
-import { isRecord, lazyRecord, toText, valueAt } from "../../../config/base/values";
+import { toText, valueAt } from "../../../config/base/values";
 import { known } from "../../engine/unknown";
 import type { KubernetesObject } from "../kubernetesObjects";
 import { replicasIn } from "../operatorClaims";
+import { merged } from "../patches/merged";
 import { addObject, type Doubt, isChange, pending, type Request, type Requester } from "./requests";
-
-/** The entries of a list are added, as those of `volumes` are. */
-function merged(base: unknown, patch: unknown): unknown {
-  if (Array.isArray(base) && Array.isArray(patch)) return [base, patch].flat();
-  if (!isRecord(base) || !isRecord(patch)) return patch ?? base;
-  const keys = [...Object.keys(base), ...Object.keys(patch)];
-  return lazyRecord(
-    Object.fromEntries(keys.map((key) => [key, () => merged(base[key], patch[key])])),
-  );
-}
 
 const idOf = (kind: unknown, name: unknown, { namespace }: KubernetesObject): string =>
   `${toText(kind)} ${namespace || "default"}/${toText(name)}`;

@@ -1,6 +1,7 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { powerDnsSettings } from "../../read/powerDns";
-import { type Report, resourceRule } from "../../engine/rule";
+import { releaseRule } from "../../engine/releaseRule";
+import type { Report } from "../../engine/rule";
 import { isNameServer } from "../../engine/sitePlacement";
 import { collectUnknowns } from "../../engine/unknown";
 import { elementReaders, valueAt } from "../../../config/base/values";
@@ -23,7 +24,7 @@ function checkBackend(resource: ResourceValidationArgs, report: Report): void {
 }
 
 /** A name server with its own data answers with old records after a change in Galera. */
-export const nameServersOwnNoDatabase = resourceRule(
+export const nameServersOwnNoDatabase = releaseRule(
   {
     name: "name-servers-own-no-database",
     description: "PowerDNS has no volumes, and Galera is its only database.",

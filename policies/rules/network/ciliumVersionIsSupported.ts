@@ -1,5 +1,5 @@
 import { releaseOf } from "../../read/releases";
-import { resourceRule } from "../../engine/rule";
+import { releaseRule } from "../../engine/releaseRule";
 import { formatJson } from "../../../config/base/values";
 import { isOlder, minorDistance, parseVersion } from "../../../config/base/versions";
 
@@ -10,7 +10,7 @@ const isInLine = (version: string, oldest: string): boolean =>
   !isOlder(version, oldest);
 
 /** Another minor version needs other definitions of the Gateway API. */
-export const ciliumVersionIsSupported = resourceRule(
+export const ciliumVersionIsSupported = releaseRule(
   {
     name: "cilium-version-is-supported",
     description: "The minor version of Cilium matches the installed CRDs of the Gateway API.",

@@ -1,5 +1,6 @@
 import { type Release, releaseOf } from "../../read/releases";
-import { type Report, resourceRule } from "../../engine/rule";
+import { releaseRule } from "../../engine/releaseRule";
+import type { Report } from "../../engine/rule";
 import { entrySetting } from "../../engine/siteSetting";
 import { isRecord, formatJson } from "../../../config/base/values";
 
@@ -31,7 +32,7 @@ function checkListeningNodes(cilium: Release, entrySite: string, report: Report)
 }
 
 /** Without a selector, every node listens. An announced address needs the Service, which the host network replaces. */
-export const gatewayListensOnVpsOnly = resourceRule(
+export const gatewayListensOnVpsOnly = releaseRule(
   {
     name: "gateway-listens-on-vps-only",
     description:

@@ -34,11 +34,10 @@ export const heavyServicesStayAtHome = contentRule(
     name: "heavy-services-stay-at-home",
     description: "Services with much data run at home, if a home node runs workloads.",
     severity: "high",
-    enforcementLevel: "advisory",
     remediationSteps: "set the node selector `hybrid.cluster/site: home`.",
     thresholds: {
       bulkSite: siteSetting("The site for much data. With `vps`, the rule checks nothing.", "home"),
-      namespaces: nameList("Namespaces whose workloads should run at home."),
+      namespaces: nameList("Namespaces whose workloads must run at home."),
       maximumVpsGib: {
         type: "number",
         minimum: 0,

@@ -4,6 +4,7 @@ import { textOrEmpty, valueAt } from "../../../config/base/values";
 import { contentRule } from "../../engine/contentRule";
 import { isNodeMachine, isOfHybrid } from "../../read/ancestry";
 import { eachObject, type KubernetesObject } from "../../read/kubernetesObjects";
+import { patchesOn } from "../../read/patches/changes";
 import { type Release, releaseOf, subjectOf } from "../../read/releases";
 import { patchedPath, unreadInObject, unreadInResource } from "../../read/unreadSources";
 import { manifestWorkloads, mariaDbJobs } from "../../read/workloads";
@@ -45,7 +46,7 @@ function changeBy(manifest: KubernetesObject): string | undefined {
   if (kind === "Node") return "it changes the labels or taints of a node";
   if (changesOtherPods(manifest)) return "it can change the pods of other resources";
   if (isMariaDbJob) return "its operator places the job";
-  if (patchesPods(manifest)) return "the rules read a patch without its target";
+  if (patchesPods(manifest)) return "the program does not declare the target of this patch";
   return undefined;
 }
 
@@ -83,7 +84,8 @@ function unreadObject(
   resource: ResourceValidationArgs,
 ): string | undefined {
   const reason = unreadInObject(manifest);
-  if (reason !== undefined || isOfHybrid(resource)) return reason;
+  const isAsPlanned = isOfHybrid(resource) && patchesOn(resource, manifest.subject).length === 0;
+  if (reason !== undefined || isAsPlanned) return reason;
   return changeBy(manifest);
 }
 

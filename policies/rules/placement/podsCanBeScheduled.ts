@@ -39,7 +39,7 @@ function checkNodeName(workload: Workload, { inputs }: Program, urn: string, rep
   });
 }
 
-/** The labels that a `NodePatch` adds. `placement-is-checked` names these patches. */
+/** The labels that a `NodePatch` adds to an unknown node. `placement-is-checked` names these patches. */
 const patchedNodeLabels = ({ inputs }: Program): readonly string[] =>
   inputs
     .filter(({ type }) => type === "kubernetes:core/v1:NodePatch")

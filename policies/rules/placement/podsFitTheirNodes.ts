@@ -5,6 +5,7 @@ import { checkEach, collectUnknowns, known } from "../../engine/unknown";
 import { isOfHybrid } from "../../read/ancestry";
 import { listAt } from "../../../config/base/lists";
 import { createsNodes, nodeList, required } from "../../read/placement";
+import { patchesOn } from "../../read/patches/changes";
 import { blockingConstraints } from "../../read/podConstraints";
 import {
   containersOf,
@@ -167,7 +168,7 @@ export const podsFitTheirNodes = contentRule(
     const candidates: Candidate[] = [];
     const reads = inputs.map((resource) => () => {
       eachWorkload(resource, (workload) => {
-        const isOurs = isOfHybrid(resource);
+        const isOurs = isOfHybrid(resource) && patchesOn(resource, workload.subject).length === 0;
         candidates.push({ group: podGroup(workload, inputs, !isOurs), urn: resource.urn, isOurs });
       });
     });

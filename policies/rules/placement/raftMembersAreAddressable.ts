@@ -1,4 +1,5 @@
-import { type Report, resourceRule } from "../../engine/rule";
+import { releaseRule } from "../../engine/releaseRule";
+import type { Report } from "../../engine/rule";
 import { formatJson } from "../../../config/base/values";
 import { vaultRelease } from "../../read/vaultCharts";
 import { checkEach } from "../../engine/unknown";
@@ -35,7 +36,7 @@ function checkParallelStart({ subject, value, chartName }: Release, report: Repo
 }
 
 /** The address of a pod changes with every restart, and then the other members do not find it. */
-export const raftMembersAreAddressable = resourceRule(
+export const raftMembersAreAddressable = releaseRule(
   {
     name: "raft-members-are-addressable",
     description: "Every Raft member of Vault has a volume and a stable address.",

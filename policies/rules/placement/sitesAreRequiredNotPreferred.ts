@@ -1,7 +1,9 @@
-import { prefersSite, required } from "../../read/placement";
-import { objectRule } from "../../engine/contentRule";
 import { isRecord, valueAt } from "../../../config/base/values";
-import { eachWorkload } from "../../read/workloads";
+import { contentRule } from "../../engine/contentRule";
+import { possibleNodes } from "../../engine/sitePlacement";
+import { prefersSite, required } from "../../read/placement";
+import { usableNodes } from "../../read/podGroups";
+import { eachProgramWorkload } from "../../read/programWorkloads";
 
 function requiresNodes(podSpec: unknown): boolean {
   const selector = valueAt(podSpec, "nodeSelector");
@@ -11,20 +13,23 @@ function requiresNodes(podSpec: unknown): boolean {
 }
 
 /** The scheduler ignores a preference when the preferred nodes are full, and never moves the pod back. */
-export const sitesAreRequiredNotPreferred = objectRule(
+export const sitesAreRequiredNotPreferred = contentRule(
   {
     name: "sites-are-required-not-preferred",
-    description: "A pod that prefers a site also has a required affinity for a site.",
+    description: "A pod that prefers one of two possible sites also has a required affinity.",
     severity: "high",
-    enforcementLevel: "advisory",
     remediationSteps:
-      "move the term with `hybrid.cluster/site` to `requiredDuringSchedulingIgnoredDuringExecution`.",
+      "move the term with `hybrid.cluster/site` to `requiredDuringSchedulingIgnoredDuringExecution`. If the pod may fall back to the other site, keep the preference, and require `hybrid.cluster/site In [vps, home]`.",
     thresholds: {},
   },
-  (resource, _settings, report) => {
-    eachWorkload(resource, ({ subject, podSpec }) => {
+  (program, _settings, report) => {
+    eachProgramWorkload(program, (workload, _nodes, { urn }) => {
+      const { subject, podSpec } = workload;
       if (!prefersSite(podSpec) || requiresNodes(podSpec)) return;
-      report({ subject, actual: "only prefers a site", expected: "required placement" });
+      const usable = usableNodes(workload, program.inputs);
+      const nodes = possibleNodes(workload, program).filter((node) => usable.includes(node));
+      if (new Set(nodes.map(({ site }) => site)).size < 2) return;
+      report({ subject, actual: "only prefers a site", expected: "required placement", urn });
     });
   },
 );

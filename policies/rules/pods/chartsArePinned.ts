@@ -1,11 +1,11 @@
 import { isExactVersion, requestedVersion } from "../../../catalog/chartVersion";
 import { releaseOf } from "../../read/releases";
-import { resourceRule } from "../../engine/rule";
+import { releaseRule } from "../../engine/releaseRule";
 import { collectUnknowns } from "../../engine/unknown";
 import { formatJson, textOrEmpty } from "../../../config/base/values";
 
 /** With a range or without a version, a later run may install another chart than the reviewed one. */
-export const chartsArePinned = resourceRule(
+export const chartsArePinned = releaseRule(
   {
     name: "charts-are-pinned",
     description: "Every Helm release names one exact version of its chart.",

@@ -1,9 +1,9 @@
-import { resourceRule } from "../../engine/rule";
+import { releaseRule } from "../../engine/releaseRule";
 import { valueAt } from "../../../config/base/values";
 import { eachContainer, eachWorkload } from "../../read/workloads";
 
 /** When memory is short, Talos kills pods with a container without a memory limit first. */
-export const containersHaveMemoryLimits = resourceRule(
+export const containersHaveMemoryLimits = releaseRule(
   {
     name: "containers-have-memory-limits",
     description: "Every pod has a memory limit, either for the whole pod or for each container.",

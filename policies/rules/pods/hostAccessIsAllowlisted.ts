@@ -8,7 +8,8 @@ import {
 } from "../../read/ancestry";
 import { shareHostPaths } from "../../../config/model/storage/machineShares";
 import { nameList } from "../../engine/nameList";
-import { type Report, resourceRule, type Settings } from "../../engine/rule";
+import { releaseRule } from "../../engine/releaseRule";
+import type { Report, Settings } from "../../engine/rule";
 import { checkEach, collectUnknowns } from "../../engine/unknown";
 import { elementReaders, toStrings, toText, valueAt } from "../../../config/base/values";
 import { eachContainer, eachWorkload, type Workload } from "../../read/workloads";
@@ -98,7 +99,7 @@ function checkPod(
 }
 
 /** A pod with access to a control plane's node has access to the whole cluster. */
-export const hostAccessIsAllowlisted = resourceRule(
+export const hostAccessIsAllowlisted = releaseRule(
   {
     name: "host-access-is-allowlisted",
     description:

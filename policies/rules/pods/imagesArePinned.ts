@@ -1,6 +1,7 @@
 import { isExactTag, isPinned } from "../../read/images";
 import { releaseOf } from "../../read/releases";
-import { type Report, resourceRule } from "../../engine/rule";
+import { releaseRule } from "../../engine/releaseRule";
+import type { Report } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
 import { formatJson, valueAt } from "../../../config/base/values";
 import { eachContainer, eachWorkload, type Workload } from "../../read/workloads";
@@ -21,7 +22,7 @@ function checkWorkload({ subject, chart, kind, podSpec }: Workload, report: Repo
 }
 
 /** With a tag that moves, two nodes may run different builds, and a rollback does not restore the old one. */
-export const imagesArePinned = resourceRule(
+export const imagesArePinned = releaseRule(
   {
     name: "images-are-pinned",
     description: "Images have a tag that never moves, or a digest.",

@@ -2,7 +2,8 @@ import type { ResourceValidationArgs } from "@pulumi/policy";
 import { repositoryOf } from "../../read/images";
 import { eachObject } from "../../read/kubernetesObjects";
 import { listAt } from "../../../config/base/lists";
-import { type Report, resourceRule } from "../../engine/rule";
+import { releaseRule } from "../../engine/releaseRule";
+import type { Report } from "../../engine/rule";
 import { checkEach, collectUnknowns } from "../../engine/unknown";
 import { elementReaders, formatJson, valueAt } from "../../../config/base/values";
 import { eachContainer, eachWorkload } from "../../read/workloads";
@@ -66,7 +67,7 @@ function checkServices(resource: ResourceValidationArgs, port: number, report: R
 }
 
 /** Ollama has no authentication: every client of its port can use the GPU and delete models. */
-export const modelServerIsBehindItsProxy = resourceRule(
+export const modelServerIsBehindItsProxy = releaseRule(
   {
     name: "model-server-is-behind-its-proxy",
     description: "Ollama listens on localhost only, and no Service, route or Ingress leads to it.",

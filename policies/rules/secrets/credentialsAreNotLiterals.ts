@@ -2,7 +2,7 @@ import { eachObject } from "../../read/kubernetesObjects";
 import { eachLiteral, holdsCredential, isCredentialName } from "../../read/literalCredentials";
 import { isSecretAt } from "../../engine/readOnce";
 import { releaseOf } from "../../read/releases";
-import { resourceRule } from "../../engine/rule";
+import { releaseRule } from "../../engine/releaseRule";
 import { checkEach, collectUnknowns } from "../../engine/unknown";
 import { referencesIn } from "../../../config/model/apps/variables";
 import { elementReaders, isRecord, toStrings, toText, valueAt } from "../../../config/base/values";
@@ -12,7 +12,7 @@ import { eachContainer, eachWorkload } from "../../read/workloads";
  * Everybody with read access to the cluster can read a ConfigMap, a variable and the values of a
  * release. The messages never contain the value.
  */
-export const credentialsAreNotLiterals = resourceRule(
+export const credentialsAreNotLiterals = releaseRule(
   {
     name: "credentials-are-not-literals",
     description: "No ConfigMap, environment variable or chart value contains a credential.",

@@ -1,9 +1,9 @@
 import { nameList } from "../../engine/nameList";
-import { resourceRule } from "../../engine/rule";
+import { releaseRule } from "../../engine/releaseRule";
 import { serverConfiguration, storagesIn, vaultRelease } from "../../read/vaultCharts";
 
 /** With two storages, Vault may start with the one that has no backup. */
-export const vaultKeepsOneStorage = resourceRule(
+export const vaultKeepsOneStorage = releaseRule(
   {
     name: "vault-keeps-one-storage",
     description: "Vault stores its data in Raft or in PostgreSQL, but not in both.",

@@ -68,7 +68,7 @@ describe("a way to add or move a pod or a node", () => {
     patch("cluster: {scheduler: {config: {profiles: []}}}"),
     object("admissionregistration.k8s.io/v1:MutatingWebhookConfiguration"),
     object("mutations.gatekeeper.sh/v1:Assign"),
-    object("helm.toolkit.fluxcd.io/v2:HelmRelease"),
+    object("kustomize.toolkit.fluxcd.io/v1:Kustomization"),
     object("sources.knative.dev/v1:ContainerSource"),
     object("k8s.mariadb.com/v1alpha1:SqlJob"),
     object("argoproj.io/v1alpha1:Rollout"),

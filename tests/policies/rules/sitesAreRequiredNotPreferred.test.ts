@@ -1,7 +1,17 @@
 import { sitesAreRequiredNotPreferred } from "../../../policies/rules/placement/sitesAreRequiredNotPreferred";
 import { unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
-import { deployment, hostnames, mariaDb, onSite, release, requiring } from "../subjects";
+import {
+  claimSpec,
+  deployment,
+  hostnames,
+  mariaDb,
+  node,
+  onSite,
+  release,
+  requiring,
+  statefulSet,
+} from "../subjects";
 
 const preferring = (key: string) => ({
   preferredDuringSchedulingIgnoredDuringExecution: [
@@ -12,6 +22,11 @@ const preferring = (key: string) => ({
   ],
 });
 const site = preferring("hybrid.cluster/site");
+const bothSites = requiring({
+  key: "hybrid.cluster/site",
+  operator: "In",
+  values: ["vps", "home"],
+}).nodeAffinity;
 const only = (subject: string): string =>
   `${subject}: only prefers a site, expected required placement`;
 
@@ -26,6 +41,20 @@ describeRule(sitesAreRequiredNotPreferred, {
           affinity: { nodeAffinity: { ...requiring(hostnames("a")).nodeAffinity, ...site } },
         }),
         deployment("web", { ...onSite("vps"), affinity: { nodeAffinity: site } }),
+      ],
+    },
+    {
+      of: "a preference beside a requirement of both sites",
+      resources: [deployment("web", { affinity: { nodeAffinity: { ...bothSites, ...site } } })],
+    },
+    {
+      of: "a preference in a cluster of one site",
+      resources: [node("vps-0"), deployment("web", { affinity: { nodeAffinity: site } })],
+    },
+    {
+      of: "a preference of a pod whose volume selects the site",
+      resources: [
+        statefulSet("db", { affinity: { nodeAffinity: site } }, claimSpec("hcloud-volumes")),
       ],
     },
     {
