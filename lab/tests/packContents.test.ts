@@ -451,3 +451,31 @@ it.each(Object.entries(kindsOfCharts).filter(([chart]) => chart !== "gateway-api
     expect(served).toEqual(expect.arrayContaining(told));
   },
 );
+
+it("prices the Service of a chart by the defaults in the chart of Hetzner's controller", async () => {
+  const controller = chartWith(`apiVersion: apps/v1
+kind: Deployment
+metadata: { name: controller }
+spec:
+  template:
+    spec:
+      containers:
+        - name: controller
+          image: docker.io/hetznercloud/hcloud-cloud-controller-manager:v1.26.0
+          env: [{ name: HCLOUD_LOAD_BALANCERS_LOCATION, value: "{{ .Values.location }}" }]
+`);
+  const edge = chartWith(
+    "{ apiVersion: v1, kind: Service, metadata: { name: edge }, spec: { type: LoadBalancer } }",
+  );
+  const messagesIn = (location: string): ReturnType<typeof messagesOn> =>
+    messagesOn([
+      {
+        type: resourceType.release,
+        name: "ccm",
+        inputs: { chart: controller, values: { location } },
+      },
+      ...release({ chart: edge }),
+    ]);
+  expect(costIn(await messagesIn("nbg1"))).toBe("7.49");
+  expect(refusing(await messagesIn("hil"))).toContain("monthly-cost-is-within-budget");
+});

@@ -19,7 +19,7 @@ import { releaseOf } from "./releases";
 
 type Inputs = readonly ResourceValidationArgs[];
 
-export const hetznerController = "hcloud-cloud-controller-manager";
+const hetznerController = "hcloud-cloud-controller-manager";
 
 const annotationPrefix = "load-balancer.hetzner.cloud/";
 const defaultType = "lb11";

@@ -72,6 +72,11 @@ const needless: readonly NeedlessRead[] = [
     kind: /^hcloud:index\/server:Server outputs publicNets/,
     why: "an address that may not be there is counted",
   },
+  {
+    rule: /^monthly-cost-/,
+    kind: /:(Deployment|DaemonSet|Service) inputs spec\b|:Release inputs values\b/,
+    why: "they are read for Hetzner's cloud controller and its Services, and this program has no such controller",
+  },
 ];
 
 export const isNeedless = (rule: string, kind: string): boolean =>
