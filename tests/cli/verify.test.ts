@@ -8,7 +8,8 @@ import { exitCodeOfResults } from "../../cli/health/checks/runChecks";
 import { announcingNode } from "../../cli/health/verify/announcingNode";
 import { gateway } from "../../cli/health/verify/checks/gateway";
 import { smallMtu } from "../../cli/health/verify/checks/network";
-import { disposableCopy, volumes } from "../../cli/health/verify/checks/volumes";
+import { volumes } from "../../cli/health/verify/checks/volumes";
+import { disposableCopy } from "../../cli/stack/cluster/storageClasses";
 import { failed, notChecked } from "../../cli/health/verify/diagnosis";
 import { mtuOf } from "../../cli/health/verify/probes";
 import { reportText } from "../../cli/health/verify/report";
@@ -114,7 +115,7 @@ it("copies a class with its parameters, but neither as the default nor with reta
   const original = { metadata, parameters: { storage: "zfs" }, reclaimPolicy: "Retain" };
   const copy = disposableCopy(original, "copy", { uid: "3" });
   expect(copy).toMatchObject({ parameters: { storage: "zfs" }, reclaimPolicy: "Delete" });
-  expect(copy.metadata).toEqual({
+  expect(copy["metadata"]).toEqual({
     name: "copy",
     annotations: { defaultVolumeType: "local" },
     ownerReferences: [{ uid: "3" }],

@@ -2,8 +2,14 @@ import { nodeAnnotation } from "../../../components/backup/claims/search";
 import { FixableError } from "../../../config/base/fixableError";
 import { backupMark } from "../../../config/model/cluster/claimBackups";
 import { objectAt } from "../../../config/base/json";
-import type { Job, PersistentVolumeClaim } from "../../../config/base/kubernetes/kinds/builtIn";
+import type {
+  Job,
+  PersistentVolumeClaim,
+  ResourceQuota,
+  StorageClass,
+} from "../../../config/base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../config/base/messageOf";
+import { allowanceManager, quotaKeys } from "../../../config/model/storage/allowanceQuota";
 import { siteOfClass } from "../../../config/model/storage/volumeClasses";
 import { parseQuantity } from "../../../config/base/quantity";
 import { sharedStorageClass } from "../../../config/sections/sharedStorage";
@@ -16,8 +22,11 @@ import {
   nameOf,
   requestedSize,
   storageClassOf,
+  uidOf,
 } from "../../stack/cluster/objects";
+import { disposableCopy, storageClassesPath } from "../../stack/cluster/storageClasses";
 import { removeAndWait } from "../../stack/cluster/waits";
+import { csiDrivers } from "../../stack/vendors/attachedDisks";
 import { claimInUse, volumesOf } from "../leftovers/volumes";
 import type { TestNeeds } from "./holder";
 import { scratchClaim } from "./testRecord";
@@ -26,7 +35,10 @@ const gibibyte = 2 ** 30;
 /** How long a driver may take to create a disk that it has begun. */
 const creationSeconds = 120;
 
-/** Deletes the claim and its disk, which the storage class would retain. */
+/** The number keeps it from ending like another class, which the API server would take it for. */
+const scratchClassOf = ({ name }: Application): string => `hybrid-scratch-${name}-0`;
+
+/** Deletes the claim, its disk, which the storage class would retain, and its own class if it has one. */
 export async function removeScratchVolume(context: Application): Promise<void> {
   const path = context.path("core", `persistentvolumeclaims/${scratchClaim}`);
   const disks = () => volumesOf(context, context.name, (claim) => claim === scratchClaim);
@@ -50,6 +62,7 @@ export async function removeScratchVolume(context: Application): Promise<void> {
   }
   await removeAndWait(context, path, claimInUse);
   for (const disk of await disks()) await disk.delete();
+  await context.cluster.remove(`${storageClassesPath}/${scratchClassOf(context)}`);
 }
 
 export interface ScratchRequest {
@@ -81,21 +94,36 @@ export async function scratchNeeds(app: Application, request: ScratchRequest): P
   return { memoryMiB: 0, storageClass, sizeBytes, beside: `${app.name}/${request.like}` };
 }
 
-async function claimFor(app: Application, request: ScratchRequest): Promise<PersistentVolumeClaim> {
+/** A copy of a class that an allowance or a quota limits, so that the test needs no room there. Otherwise the class itself. */
+async function unlimitedClass(app: Application, name: string): Promise<string> {
+  const { cluster } = app;
+  const original: StorageClass | undefined = await cluster.find(`${storageClassesPath}/${name}`);
+  if (original === undefined) return name;
+  const quotas: readonly ResourceQuota[] = await cluster.list(app.path("core", "resourcequotas"));
+  const isCounted = quotas.some(({ spec }) => quotaKeys(name).storage in (spec?.hard ?? {}));
+  if (!isCounted && original.provisioner !== csiDrivers.vps) return name;
+  const uid = uidOf((await cluster.find(`/api/v1/namespaces/${app.name}`)) ?? {});
+  const owner = { apiVersion: "v1", kind: "Namespace", name: app.name, uid };
+  const copy = disposableCopy(original, scratchClassOf(app), owner);
+  return nameOf(await cluster.create(storageClassesPath, copy, allowanceManager));
+}
+
+async function createScratchClaim(app: Application, request: ScratchRequest): Promise<void> {
   const { storageClass, limit } = await diskFor(app, request);
   const { sizeBytes = Infinity } = request;
   // Small files need more room than their size.
   const sizeGiB = Math.ceil(Math.min(limit, 2 * sizeBytes + gibibyte) / gibibyte);
-  return {
+  const claim: PersistentVolumeClaim = {
     apiVersion: "v1",
     kind: "PersistentVolumeClaim",
     metadata: { name: scratchClaim, annotations: { [backupMark]: "false" } },
     spec: {
       accessModes: ["ReadWriteOnce"],
-      storageClassName: storageClass,
+      storageClassName: await unlimitedClass(app, storageClass),
       resources: { requests: { storage: `${sizeGiB}Gi` } },
     },
   };
+  await app.cluster.create(app.path("core", "persistentvolumeclaims"), claim, allowanceManager);
 }
 
 /** Runs `work` with an empty claim. Afterwards its disk is gone, also after a failure or Ctrl-C, unless its Job goes on. */
@@ -108,12 +136,10 @@ export async function withScratchVolume(
   const { signal: interruption } = new AbortController();
   const wait = new Wait(app.wait.clock, interruption, log);
   const uninterrupted = new Application({ cluster, wait, interruption }, name, log);
-  const path = app.path("core", "persistentvolumeclaims");
-  const claim = await claimFor(app, request);
   await removeScratchVolume(uninterrupted);
   app.interruption.throwIfAborted();
   const [outcome] = await Promise.allSettled([
-    cluster.create(path, claim).then(() => work(scratchClaim)),
+    createScratchClaim(app, request).then(() => work(scratchClaim)),
   ]);
   if (outcome.status === "rejected" && outcome.reason instanceof JobGoesOnError)
     throw outcome.reason;

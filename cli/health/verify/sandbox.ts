@@ -85,9 +85,9 @@ export class Sandbox {
     return `/${apiVersion === "v1" ? "api" : "apis"}/${apiVersion}/namespaces/${this.name}/${resource}`;
   }
 
-  public async create(path: string, body: NewObject): Promise<JsonObject> {
+  public async create(path: string, body: JsonObject, manager?: string): Promise<JsonObject> {
     this.context.interruption.throwIfAborted();
-    return this.context.cluster.create(path, body);
+    return this.context.cluster.create(path, body, manager);
   }
 
   /** Creates an object in the namespace. @param resource the plural of its kind */

@@ -127,8 +127,12 @@ export class Cluster {
    * @param path of the collection
    * @throws ApiError with status 409 if another object has the name
    */
-  public async create(path: string, object: Json): Promise<JsonObject> {
-    const query = { fieldManager };
+  public async create(
+    path: string,
+    object: Json,
+    manager: string = fieldManager,
+  ): Promise<JsonObject> {
+    const query = { fieldManager: manager };
     const id = randomBytes(8).toString("hex");
     const { metadata }: KubernetesObject = objectAt(object);
     const [givenName, prefix] = [metadata?.name ?? "", metadata?.generateName ?? ""];

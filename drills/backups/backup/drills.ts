@@ -20,7 +20,7 @@ import type { RealNodeStage } from "../../grounds/realNode/stage";
 import { type Data, files, objects, rows, secretValue } from "./data";
 import { setup } from "./setup";
 import { hybrid, tenant } from "./stack";
-import { ballast, idleWriter, ofRepository, ofTenant, podWith } from "./workloads";
+import { ballast, idleWriter, ofRepository, ofTenant, podWith, spareClaim } from "./workloads";
 
 const ofAlice = namespaceOf(tenant);
 
@@ -269,6 +269,22 @@ const ofOneTenant: Drill<RealNodeStage> = {
   },
 };
 
+const withFullQuota: Drill<RealNodeStage> = {
+  name: "full quota",
+  description: "a tenant's backups are tested while its quota has no room for a claim",
+  run: async (context) => {
+    const asAlice = kubectlOf(context, tenant);
+    const storage = () => kubectl(context, "get storageclasses,pv,pvc -A -o=name");
+    await asAlice("create -f -", spareClaim("fifth"));
+    const refusal = await asAlice("create -f -", spareClaim("sixth"));
+    context.check("a further claim is refused", refusal.includes("exceeded quota"), true);
+    const before = await storage();
+    await hybrid(context, `backup --test ${ofAlice}`);
+    await context.eventually("classes, volumes and claims", before, storage);
+    await asAlice("delete pvc fifth");
+  },
+};
+
 const fromGit: Drill<RealNodeStage> = {
   name: "git",
   description: "a claim that is deleted and applied again gets its files back",
@@ -286,4 +302,13 @@ const fromGit: Drill<RealNodeStage> = {
 };
 
 /** Each needs `setup`, `data` and `night`. */
-export const drills = [setup, data, night, limits, application, ofOneTenant, fromGit];
+export const drills = [
+  setup,
+  data,
+  night,
+  limits,
+  application,
+  ofOneTenant,
+  withFullQuota,
+  fromGit,
+];

@@ -72,6 +72,9 @@ export const ofTenant = listOf(
   ),
 );
 
+/** A further claim of the tenant, whose quota allows five. */
+export const spareClaim = (name: string): string => JSON.stringify(claim(name));
+
 /** The only pod that mounts `idle`, until the drill deletes it. */
 export const idleWriter = JSON.stringify({
   apiVersion: "v1",

@@ -1,3 +1,5 @@
+import { allowancePolicies } from "../../../config/model/storage/allowanceAdmission";
+import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import type { Drill } from "../../harness/drill";
 import { enforceNetworkPolicies } from "../../grounds/realNode/networkPolicies";
 import type { RealNode } from "../../grounds/realNode/node";
@@ -29,6 +31,10 @@ export const scenario = (
       prepared.add(stage);
       await stage.apply(
         ["hcloud-volumes", "proxmox", "local-path"].map((one) => storageClass(one)),
+      );
+      // No namespace has an allowance.
+      await stage.apply(
+        allowancePolicies({ classes: ["hcloud-volumes"], keys: [] }) as readonly ApiObject[],
       );
       await enforceNetworkPolicies(stage);
     }

@@ -1,12 +1,12 @@
 import { charts } from "../../../../catalog";
 import { controlPlaneToleration } from "../../../../components/workloads/placement";
 import type {
-  OwnerReference,
   PersistentVolumeClaim,
   Pod,
   StorageClass,
 } from "../../../../config/base/kubernetes/kinds/builtIn";
 import { hasSite, hasVendor } from "../../../../config/model/nodes/topology";
+import { allowanceManager } from "../../../../config/model/storage/allowanceQuota";
 import {
   datastoresByClass,
   hcloudStorageClass,
@@ -16,13 +16,16 @@ import {
 import type { Settings } from "../../../../config/sections/settings";
 import { onSite } from "../../../../config/base/kubernetes/siteLabel";
 import { nameOf, phaseOf } from "../../../stack/cluster/objects";
+import {
+  disposableCopy,
+  isDisposableClass,
+  storageClassesPath,
+} from "../../../stack/cluster/storageClasses";
 import { type Finding, ok } from "../../checks/check";
 import type { ClusterCheck } from "../check";
 import { type Diagnosis, failed } from "../diagnosis";
 import { lacksImage, noImage, obstacleOf, podOf, startPod } from "../pods";
-import type { NewObject, Sandbox } from "../sandbox";
-
-const storageClasses = "/apis/storage.k8s.io/v1/storageclasses";
+import type { Sandbox } from "../sandbox";
 
 const podsOf = ({ namespace }: { readonly namespace: string }): string =>
   `kubectl --namespace ${namespace} get pods --output wide`;
@@ -54,27 +57,6 @@ function classesOf(settings: Settings): ReadonlyMap<string, Diagnosis> {
   ]);
 }
 
-/**
- * The classes retain their volumes. With a copy that deletes them, no disk stays at a vendor, however the run ends.
- * Of the annotations, the copy must not have that of the default class.
- */
-export function disposableCopy(
-  original: StorageClass,
-  name: string,
-  owner: OwnerReference,
-): NewObject {
-  const annotations = Object.entries(original.metadata?.annotations ?? {}).filter(
-    ([key]) => !/(kubernetes\.io|helm\.sh|pulumi\.com)\//.test(key),
-  );
-  return {
-    ...original,
-    apiVersion: "storage.k8s.io/v1",
-    kind: "StorageClass",
-    metadata: { name, annotations: Object.fromEntries(annotations), ownerReferences: [owner] },
-    reclaimPolicy: "Delete",
-  };
-}
-
 const noDriver = (storageClass: StorageClass): Diagnosis => ({
   cause: `the provisioner ${storageClass.provisioner ?? ""} does not run`,
   fix: "kubectl get pods --all-namespaces",
@@ -90,8 +72,9 @@ async function checkClass(
 ): Promise<Finding> {
   const [subject, claimName] = [nameOf(original), `volume-${index}`];
   const storageClassName = `${sandbox.name}-${index}`;
-  await sandbox.create(storageClasses, disposableCopy(original, storageClassName, sandbox.owner));
-  await sandbox.add("persistentvolumeclaims", {
+  const copy = disposableCopy(original, storageClassName, sandbox.owner);
+  await sandbox.create(storageClassesPath, copy, allowanceManager);
+  const newClaim = {
     apiVersion: "v1",
     kind: "PersistentVolumeClaim",
     metadata: { name: claimName },
@@ -100,7 +83,8 @@ async function checkClass(
       accessModes: ["ReadWriteOnce"],
       resources: { requests: { storage: "1Gi" } },
     },
-  });
+  };
+  await sandbox.create(sandbox.path("v1", "persistentvolumeclaims"), newClaim, allowanceManager);
   const spec = {
     // The other classes name their nodes themselves.
     ...(subject === hcloudStorageClass && { nodeSelector: onSite("vps") }),
@@ -159,9 +143,9 @@ export const volumes: ClusterCheck = {
   title: "creating a volume of each class",
   run: async ({ sandbox, settings }) => {
     const expected = classesOf(settings);
-    const classes: readonly StorageClass[] = await sandbox.list(storageClasses);
+    const classes: readonly StorageClass[] = await sandbox.list(storageClassesPath);
     const present = classes
-      .filter((storageClass) => !nameOf(storageClass).startsWith("hybrid-verify-"))
+      .filter((storageClass) => !isDisposableClass(nameOf(storageClass)))
       .filter(({ provisioner }) => provisioner !== "kubernetes.io/no-provisioner");
     const findings = await Promise.all(
       present.map((original, index) =>
