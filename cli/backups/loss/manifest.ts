@@ -2,6 +2,7 @@ import { ignoreNotFound } from "../../../components/kubernetes/connection";
 import { type Json, type JsonObject, mergeJson, objectAt } from "../../../config/base/json";
 import type { Service } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
+import { allowanceLabel } from "../../../config/model/storage/allowanceQuota";
 import { nameOf, namespaceOf, uidOf } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";
 
@@ -20,6 +21,9 @@ export const restoreManager = "hybrid-restore";
 /** Labels and annotations that controllers have written about the former object. */
 const ofControllers =
   /^((pv|volume|volume\.beta|deployment)\.kubernetes\.io|([^/]+\.)?crossplane\.io)\/|^kubernetes\.io\/metadata\.name$/;
+
+/** A killed restore leaves `allowanceLabel` on a namespace. */
+const isAssigned = (key: string): boolean => ofControllers.test(key) || key === allowanceLabel;
 
 /** An object of any kind, with all its fields. */
 type WholeObject = KubernetesObject & { readonly spec?: Json; readonly status?: Json };
@@ -43,9 +47,7 @@ export function manifestOf(former: WholeObject, resource: string): Manifest {
     former.apiVersion ?? "",
   ];
   const own = (field: "labels" | "annotations"): JsonObject =>
-    Object.fromEntries(
-      Object.entries(metadata?.[field] ?? {}).filter(([key]) => !ofControllers.test(key)),
-    );
+    Object.fromEntries(Object.entries(metadata?.[field] ?? {}).filter(([key]) => !isAssigned(key)));
   const managers = (metadata?.managedFields ?? [])
     .filter((entry) => entry.subresource === undefined)
     .map((entry) => entry.manager ?? "");

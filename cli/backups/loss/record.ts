@@ -158,6 +158,8 @@ export interface Recovery extends Pick<Loss, "isNewCluster" | "at" | "volumes"> 
   readonly databases: readonly (Manifest & { readonly isRecreated: boolean })[];
   /** The claims of CloudNativePG whose disks have survived. */
   readonly adopted: readonly Manifest[];
+  /** The claims whose disks at Hetzner have survived them. They need room, whoever creates them. */
+  readonly rebound?: readonly Manifest[];
   /** What starts empty, each with the reason. */
   readonly withoutBackup: readonly string[];
   /** What has a backup and is not restored, each with the reason. */

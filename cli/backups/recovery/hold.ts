@@ -1,9 +1,8 @@
 import { databaseSecretSuffix } from "../../../components/backup/claims/pods";
-import { nodeAnnotation } from "../../../components/backup/claims/search";
 import { backupLabel } from "../../../components/backup/names";
 import { FixableError } from "../../../config/base/fixableError";
 import { recordName } from "../../../config/base/pulumi/restoreRun";
-import { type JsonObject, mergeJson, objectAt } from "../../../config/base/json";
+import type { JsonObject } from "../../../config/base/json";
 import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import type {
   DaemonSet,
@@ -13,18 +12,10 @@ import type {
   ReplicaSet,
   StatefulSet,
 } from "../../../config/base/kubernetes/kinds/builtIn";
-import { parseQuantity } from "../../../config/base/quantity";
 import type { Log } from "../data/holder";
 import { clusterOf, type DataContext } from "../loss/loss";
 import { createIfMissing, type Manifest, patch } from "../loss/manifest";
-import {
-  type Hold,
-  type LostClaim,
-  type Recovery,
-  RestoreRecord,
-  steps,
-  type Waiting,
-} from "../loss/record";
+import { type Hold, type Recovery, RestoreRecord, steps, type Waiting } from "../loss/record";
 import { Application } from "../../stack/cluster/application";
 import {
   attachedVolumeOf,
@@ -36,17 +27,15 @@ import {
   namespaceOf,
   nodeNameOf,
   qualifiedName,
-  requestedSize,
-  storageClassOf,
   uidOf,
 } from "../../stack/cluster/objects";
 import { waitUntil, waitUntilGone } from "../../stack/cluster/waits";
 import { endEarlierJobs } from "../../stack/cluster/writingJobs";
 import { hasSameDisk } from "../../stack/vendors/diskIdentity";
-import { claimSettings } from "./claimSettings";
+import { createClaim, createUncoveredNamespaces, makeRoomFor } from "./claims";
 import { fitted, offerDisk } from "./offeredDisks";
 import { enforce, waitsAsWhole } from "./policy";
-import { isSharedClaim } from "./sharedExport";
+import { createInRoom } from "./room";
 
 export async function deletePods(
   context: DataContext,
@@ -91,38 +80,6 @@ async function deleteLostVolume(context: DataContext, name: string): Promise<voi
   }
 }
 
-/**
- * Creates a claim again, with the default StorageClass if the cluster lacks its own.
- *
- * @param isPinned to its former node, so that claims which are restored one by one can serve one pod
- */
-export async function createClaim(
-  context: DataContext,
-  claim: LostClaim,
-  isPinned: boolean,
-): Promise<void> {
-  const className = storageClassOf(claim.object);
-  const hasClass =
-    isSharedClaim(claim.object) ||
-    (await context.cluster.find(`/apis/storage.k8s.io/v1/storageclasses/${className}`)) !==
-      undefined;
-  const hasNode = context.settings.nodes.some(({ name }) => name === claim.node);
-  const changes = hasClass
-    ? {
-        metadata: { annotations: { ...(isPinned && hasNode && { [nodeAnnotation]: claim.node }) } },
-      }
-    : { spec: { storageClassName: null } };
-  // The program cannot raise the size of a claim that is not bound yet.
-  const { value = 0 } =
-    claimSettings(context.settings).find(
-      (setting) => setting.claim === qualifiedName(claim.object),
-    ) ?? {};
-  const former = parseQuantity(requestedSize(claim.object));
-  const raised = { spec: { resources: { requests: { storage: `${value}Gi` } } } };
-  const sized = mergeJson(claim.object, Number(value) * 2 ** 30 > (former ?? 0) ? raised : {});
-  await createIfMissing(context, { ...claim, object: objectAt(mergeJson(sized, changes)) });
-}
-
 /** Gives a claim the disk that the owner has chosen. Its PersistentVolume keeps its name, and cannot change its disk. */
 async function replaceVolume(context: DataContext, chosen: PersistentVolume): Promise<void> {
   const path = `/api/v1/persistentvolumes/${nameOf(chosen)}`;
@@ -143,6 +100,7 @@ async function replaceClaims(
   const claims = recovery.claims.filter(({ object }) =>
     isDue(namespaceOf(object), qualifiedName(object), clusterOf(object)),
   );
+  await makeRoomFor(context, recovery);
   for (const { name } of recovery.waiting.filter(
     (waiting) => waitsAsWhole(waiting) && isDue(waiting.name),
   ))
@@ -192,11 +150,9 @@ async function offerDisks(
 ): Promise<void> {
   for (const volume of volumes) await offerDisk(context, volume);
   const used = adopted.map(({ object }) => namespaceOf(object));
-  for (const manifest of [
-    ...namespaces.filter(({ object }) => used.includes(nameOf(object))),
-    ...adopted.map((claim) => fitted(claim, volumes)),
-  ])
-    await createIfMissing(context, manifest);
+  for (const namespace of namespaces.filter(({ object }) => used.includes(nameOf(object))))
+    await createIfMissing(context, namespace);
+  for (const claim of adopted) await createInRoom(context, fitted(claim, volumes));
 }
 
 /**
@@ -239,6 +195,7 @@ export async function holdBack(
     (isFirst || names.some((name) => released.includes(name)));
   if (!recovery.isNewCluster) await replaceClaims(context, recovery, isDue, log);
   if (isFirst) {
+    await createUncoveredNamespaces(context, recovery);
     await offerDisks(context, recovery);
     await record.finish(steps.claims);
   }

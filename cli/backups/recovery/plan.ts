@@ -11,6 +11,7 @@ import { lastUntil } from "../loss/files";
 import {
   areLost,
   type BucketContext,
+  claimOfVolume,
   claimsOfCluster,
   clusterOf,
   isLost,
@@ -25,9 +26,12 @@ import {
   labelOf,
   nameOf,
   namespaceOf,
+  qualifiedName,
   volumeNameOf,
 } from "../../stack/cluster/objects";
 import type { Resource } from "../../stack/state/resources";
+import { csiDrivers } from "../../stack/vendors/attachedDisks";
+import { driverOfVolume } from "../../stack/vendors/diskIdentity";
 import { type Facts, type NamespacePlan, planNamespace } from "./namespacePlan";
 import { repositoriesOf } from "./repositories";
 import { withShares } from "./sharedExport";
@@ -124,7 +128,13 @@ export async function planRecovery(
   const adopted = storage.claims.filter(
     (claim) => clusterOf(claim) !== "" && isRebound(loss, claim) && !isMoved(loss, claim),
   );
-  const used = [...waiting.map(({ name }) => name), ...adopted.map(namespaceOf)];
+  const atHetzner = volumes
+    .filter((volume) => driverOfVolume(volume) === csiDrivers.vps)
+    .map(claimOfVolume);
+  const rebound = storage.claims.filter(
+    (claim) => atHetzner.includes(qualifiedName(claim)) && !dropped.includes(namespaceOf(claim)),
+  );
+  const used = [...waiting.map(({ name }) => name), ...[...adopted, ...rebound].map(namespaceOf)];
   const ofClaim = (claim: PersistentVolumeClaim): Manifest =>
     manifestOf(claim, "persistentvolumeclaims");
   const recovery: Recovery = {
@@ -161,6 +171,7 @@ export async function planRecovery(
       };
     }),
     adopted: adopted.map(ofClaim),
+    rebound: rebound.map(ofClaim),
     withoutBackup: [
       ...stores.filter(({ backup }) => backup === undefined).map(({ title }) => title),
       ...plans.flatMap(({ withoutBackup }) => withoutBackup),

@@ -22,6 +22,7 @@ import { momentOptionsOf, nodesOf, type RestoreRun } from "./context";
 import { blockedBy } from "./data/blocked";
 import { engineDeployer } from "./data/deployer";
 import { holdBack } from "../../backups/recovery/hold";
+import { releaseRoom } from "../../backups/recovery/room";
 import { type DataResult, restoreData } from "./data/run";
 import { notRestoredText } from "../../backups/recovery/text";
 import { removeLostEntries } from "./discovery";
@@ -154,6 +155,13 @@ async function bringBack(
   return outcome;
 }
 
+/** After a failure or Ctrl-C. If the cluster does not answer at once, the next run does it. */
+async function releaseRoomEarly(run: RestoreRun, { lease }: Tenure): Promise<void> {
+  if (lease === undefined) return;
+  const { cluster } = await run.administrator();
+  await releaseRoom({ cluster: lease.guarding(cluster.impatient), settings: run.settings });
+}
+
 function failureText(again: string, { failures, holds }: Outcome): string {
   const skippable = failures.map(({ name }) => name).filter(Boolean);
   const fix = `Fix: correct the cause, and run '${again}'${skippable.length > 0 ? `. To start one without the data that it lacks, add --skip ${skippable.length > 1 ? "<name>" : skippable.join()}` : ""}`;
@@ -202,6 +210,7 @@ export async function carryOut(
     if (error instanceof LeaseError) throw error;
     // A locked state has no backup. The next run takes it.
     await saveProgress(run).catch(() => undefined);
+    await releaseRoomEarly(run, tenure).catch(() => undefined);
     const cause = interruption.aborted
       ? "interrupted. A Job that has begun to write data goes on in the cluster"
       : messageOf(error);

@@ -181,7 +181,10 @@ async function loseServer(drill: DiskDrill): Promise<void> {
   disableProtections(cloud);
   for (const { id } of cloud.all("server")) deleteServer(cloud, id);
   stopVm(proxmox, vmId);
-  owner.edit((file) => file.deleteIn(["config", "hybrid:apps", atHetzner.indexOf("late")]));
+  owner.edit((file) => {
+    file.deleteIn(["config", "hybrid:apps", atHetzner.indexOf("late")]);
+    file.setIn(["config", "hybrid:hetznerVolumes"], { late: { count: 1, totalGiB: 10 } });
+  });
   const [isOff, isUndecided] = [`${vm} (VM ${vmId}): is switched off`, "music/data: has no disk"];
 
   await context.step("a size is raised after the loss", async () => {
@@ -278,7 +281,6 @@ async function createLateClaim(drill: DiskDrill): Promise<void> {
     const volume = `/${await volumeOf(owner, name)}`;
     return fieldOf(owner, "PersistentVolume", volume, "spec", "csi", "volumeHandle");
   };
-  await drill.kubectl("create namespace late");
   const unfit = [
     { volumeMode: "Block" },
     { accessModes: ["ReadWriteOncePod"] },

@@ -1,5 +1,5 @@
 import { manifestOf } from "../../../cli/backups/loss/manifest";
-import { createClaim } from "../../../cli/backups/recovery/hold";
+import { createClaim } from "../../../cli/backups/recovery/claims";
 import { fitted } from "../../../cli/backups/recovery/offeredDisks";
 import { unfitClaims } from "../../../cli/commands/restore/unfitClaims";
 import { extended } from "../../../cli/stack/context";

@@ -2,7 +2,7 @@ import type { RestoreJournal } from "../../../cli/backups/loss/journal";
 import type { DataContext, Loss } from "../../../cli/backups/loss/loss";
 import type { LostPart, Recovery } from "../../../cli/backups/loss/record";
 import type { RestoreRun } from "../../../cli/commands/restore/context";
-import { createClaim } from "../../../cli/backups/recovery/hold";
+import { createClaim } from "../../../cli/backups/recovery/claims";
 import { planRecovery } from "../../../cli/backups/recovery/plan";
 import { withUnfinished } from "../../../cli/commands/restore/data/secondLoss";
 import { keepOptIns } from "../../../cli/backups/recovery/sharedExport";
@@ -12,6 +12,7 @@ import { checkSkipped } from "../../../cli/commands/restore/skipped";
 import { backupMark } from "../../../config/model/cluster/claimBackups";
 import { type JsonObject, textAt } from "../../../config/base/json";
 import { sharedClaimName } from "../../../config/model/storage/sharedVolume";
+import { fakeContext } from "../../support/runHybrid";
 import {
   bucketWith,
   claim,
@@ -308,7 +309,8 @@ describe("the NFS export", () => {
 
   it("keeps the class of that claim, which has no StorageClass", async () => {
     const ask = jest.fn(() => Promise.resolve({}));
-    const context = { settings, cluster: { find: () => Promise.resolve(undefined), ask } };
+    const cluster = { find: () => Promise.resolve(undefined), ask };
+    const context = { settings, cluster, wait: fakeContext().wait };
     for (const one of (await journalOf("blog/media")).recovery.savedExports?.[0]?.creates.claims ??
       [])
       await createClaim(context as unknown as DataContext, one, true);

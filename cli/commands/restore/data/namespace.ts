@@ -27,7 +27,7 @@ import { LostFilesError } from "../../../backups/volumes/writeFiles";
 import { claimsOfCronJob, JobGoesOnError } from "../../../stack/cluster/job";
 import { nameOf, namespaceOf } from "../../../stack/cluster/objects";
 import { waitUntil } from "../../../stack/cluster/waits";
-import { createClaim } from "../../../backups/recovery/hold";
+import { createClaim, makeRoomFor } from "../../../backups/recovery/claims";
 import { shareOfPart } from "../../../backups/recovery/sharedExport";
 import { bucketsOf } from "../../../backups/recovery/stores";
 import { offersText, partTitle } from "../../../backups/recovery/text";
@@ -75,6 +75,8 @@ export class NamespaceRestore {
     const namespace = recovery.namespaces.find(({ object }) => nameOf(object) === name);
     if (namespace && claims.length + databases.length > 0)
       await createIfMissing(context, namespace);
+    // CloudNativePG creates the claims of a database itself.
+    await makeRoomFor(context, recovery, name);
     for (const claim of claims) await createClaim(context, claim, true);
     for (const database of databases)
       if (database.isRecreated) await createIfMissing(context, database);

@@ -15,6 +15,8 @@ import {
   storeStep,
   type Waiting,
 } from "../../../backups/loss/record";
+import { claimUncoveredDisks, makeRoomFor } from "../../../backups/recovery/claims";
+import { releaseRoom } from "../../../backups/recovery/room";
 import type { MomentOptions } from "../../../backups/recovery/moments";
 import { LostFilesError } from "../../../backups/volumes/writeFiles";
 import { groupBy } from "../../../base/groupBy";
@@ -82,10 +84,12 @@ class DataRestore {
     await record.finish(steps.flux);
     await enforce(context, record);
     await this.#start();
+    if (this.#isComplete) await claimUncoveredDisks(context, record.recovery);
     // A chart or a StatefulSet creates its claims together with its pods.
     await this.#compare();
-    const hasHolds = (this.options.holds ?? []).length > 0;
-    if (record.isDataBack && !hasHolds && [...this.#failures.keys()].every((name) => name === "")) {
+    // Before the end is recorded: no run would follow one that is killed afterwards.
+    await releaseRoom(context);
+    if (this.#isComplete) {
       await keepOptIns(context, record.recovery);
       await nameMachines(context, record.recovery.volumes);
       await record.finish(steps.end);
@@ -192,6 +196,13 @@ class DataRestore {
     return this.#failures.has(name) || holds.some(({ names }) => names.includes(name));
   }
 
+  /** A failed deployment is left to `hybrid up`. */
+  get #isComplete(): boolean {
+    const hasHolds = (this.options.holds ?? []).length > 0;
+    const hasFailures = [...this.#failures.keys()].some((name) => name !== "");
+    return this.record.isDataBack && !hasHolds && !hasFailures;
+  }
+
   get #held(): readonly string[] {
     return [...this.record.waiting, ...this.#comparison.differences].map(({ name }) => name);
   }
@@ -207,9 +218,21 @@ class DataRestore {
     const urns = deferred.map(({ urn }) => urn);
     if (this.#runs.some((earlier) => earlier.every((urn) => urns.includes(urn)))) return;
     this.#runs.push(urns);
-    // The engine writes past the client, which checks the lease here.
-    await this.context.cluster.announce();
-    await this.deployer.deploy(title, deferred);
+    const makeRoom = (): Promise<boolean> => makeRoomFor(this.context, this.record.recovery);
+    const deploy = async (): Promise<void> => {
+      // The engine writes past the client, which checks the lease here.
+      await this.context.cluster.announce();
+      await this.deployer.deploy(title, deferred);
+    };
+    await makeRoom();
+    const [outcome] = await Promise.allSettled([deploy()]);
+    this.context.interruption.throwIfAborted();
+    // A run creates namespaces and their quotas, and the engine does not repeat a claim that they refuse.
+    const lackedRoom = await makeRoom();
+    if (outcome.status === "rejected") {
+      if (!lackedRoom) throw outcome.reason;
+      await deploy();
+    }
     this.#failures.delete("");
   }
 

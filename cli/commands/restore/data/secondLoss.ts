@@ -100,6 +100,12 @@ export function withUnfinished(
       ...earlier.volumes.filter((volume) => !judgedAgain.includes(claimOfVolume(volume))),
       ...next.volumes,
     ],
+    rebound: [
+      ...(earlier.rebound ?? []).filter(
+        ({ object }) => !judgedAgain.includes(qualifiedName(object)),
+      ),
+      ...(next.rebound ?? []),
+    ],
     stores: uniqueBy([...stores, ...next.stores], ({ name }) => name),
     waiting: joined,
     // A disk that the first restore has created is no survivor.

@@ -18,6 +18,7 @@ import {
   patch,
 } from "../../../backups/loss/manifest";
 import { fitted } from "../../../backups/recovery/offeredDisks";
+import { createInRoom } from "../../../backups/recovery/room";
 import { printable } from "../../../base/terminal/printable";
 import {
   controllerOf,
@@ -83,6 +84,12 @@ export async function recountQuotas(context: DataContext, namespace: string): Pr
 const isEarly = (error: ApiError): boolean =>
   [404, 409].includes(error.status) || error.status >= 500 || isUncounted(error);
 
+function creatorOf({ kind }: KubernetesObject): typeof createInRoom {
+  if (kind === "PersistentVolumeClaim") return createInRoom;
+  // Kubernetes has created the ServiceAccount `default`, without the tenant's pull secrets.
+  return kind === "ServiceAccount" ? apply : createIfMissing;
+}
+
 const downloads = new WeakMap<DataContext, ReadonlyMap<string, SavedObjects>>();
 
 /** One backup has the objects of all tenants, so a run downloads it once. */
@@ -130,8 +137,7 @@ export async function restoreObjects(
     }
     const isDecided = async (): Promise<boolean> => {
       try {
-        // Kubernetes has created the ServiceAccount `default`, without the tenant's pull secrets.
-        await (object.kind === "ServiceAccount" ? apply : createIfMissing)(context, manifest);
+        await creatorOf(object)(context, manifest);
         if (areRoutes && JSON.stringify(manifest) !== JSON.stringify(saved))
           notes.push(`${title} now has weights up to ${highestWeight}, and no backend of weight 0`);
       } catch (error) {
