@@ -1,6 +1,7 @@
 import type { Wanted } from "../../stack/wantedSettings";
 import type { ClusterReader } from "../pods/podReport";
 import { runningBackups } from "../runningBackups";
+import { withAllowances } from "./allowances";
 import { withBackups } from "./backups";
 import { frozenReport } from "./components/etcd";
 import { askEnvoys, withEnvoys } from "./envoy";
@@ -41,6 +42,6 @@ export async function statusThrough(api: ClusterReader, wanted: Wanted): Promise
     runningBackups(api, cluster.lists),
   ]);
   const judged = withEnvoys(withOperators(context, own, lists), envoys);
-  const report = withBackups(context, judged, running);
+  const report = withBackups(context, withAllowances(context, judged), running);
   return { cluster, report: await withQuotes(api, withRestore(context, report)) };
 }

@@ -114,6 +114,15 @@ function claimCause(context: StatusContext, pod: Pod): Cause | undefined {
       : describePod(pod);
     return { kind: "volume", cause: `its volume claim ${absent} does not exist`, next };
   }
+  const existing = context.cluster.in(namespaceOf(pod), "claims").map(nameOf);
+  const lacksEphemeral = (pod.spec?.volumes ?? []).some(
+    ({ name = "", ephemeral }) => ephemeral && !existing.includes(`${nameOf(pod)}-${name}`),
+  );
+  const ofEphemeral = lastWarning(context.cluster, pod, ["FailedBinding"]);
+  if (lacksEphemeral && ofEphemeral !== undefined) {
+    const cause = "the claim of its ephemeral volume cannot be created";
+    return { kind: "volume", cause, detail: ofEphemeral.message, next: describePod(pod) };
+  }
   for (const claim of claims) {
     if (phaseOf(claim) === "Bound") continue;
     const warning = lastWarning(context.cluster, claim);

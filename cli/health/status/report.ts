@@ -80,7 +80,15 @@ export interface Problem {
 export interface Note {
   readonly name: string;
   readonly kind:
-    "disk" | "restarts" | "clock" | "bucket" | "backup-test" | "role" | "route" | "secret";
+    | "disk"
+    | "restarts"
+    | "clock"
+    | "bucket"
+    | "backup-test"
+    | "role"
+    | "route"
+    | "secret"
+    | "allowance";
   readonly text: string;
   readonly next: string;
 }

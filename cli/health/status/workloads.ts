@@ -23,6 +23,7 @@ import {
   phaseOf,
 } from "../../stack/cluster/objects";
 import { selects } from "../pods/podFit";
+import { databaseRefusal } from "./allowances";
 import { daySeconds, lastWarning, limited, type StatusContext } from "./context";
 import { type Cause, describePod, firstCause, isOnLostNode } from "./placementCause";
 import { manyRestarts, recentRestart, restartsOf } from "./containerCause";
@@ -166,6 +167,8 @@ function shortageCause(context: StatusContext, workload: Workload): Cause {
   const isChanging = age < settlingSeconds || hasUnseenChange(cluster, workload);
   if (ofJob || isChanging || !pods.every(isActive))
     return startingCause("its pod is being created or replaced");
+  const ofAllowance = workload.kind === "Cluster" && databaseRefusal(context, workload.object);
+  if (ofAllowance) return ofAllowance;
   const hasPhase = workload.kind === "Cluster" || workload.kind === "Pod";
   const detail = hasPhase ? phaseOf(workload.object) : "";
   return { kind: "unready", cause: `${kind} ${name} lacks a pod`, detail, next };

@@ -13,6 +13,7 @@ export type PostgresCluster = CustomObject<{
       synchronous: { dataDurability: string; method: string; number: number };
     };
     resources: types.output.core.v1.ResourceRequirements;
+    storage: { size: string; storageClass: string };
   };
   status: {
     conditions: Condition[];
