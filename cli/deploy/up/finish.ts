@@ -20,6 +20,7 @@ import { takeFirstBaseBackups } from "./firstBaseBackups";
 import { removeGatekeeperPolicies } from "./gatekeeperPolicies";
 import type { Prepared } from "./prepare";
 import { resultScreen, vaultSetupFile } from "./result";
+import { uncoveredClaimTasks } from "./uncoveredClaims";
 
 function writeVaultSetup({ directory, stack }: UpContext, script: string): void {
   if (script === "") return;
@@ -100,7 +101,7 @@ export async function finish(
       backup,
       isFirst,
       resolving,
-      tasks,
+      tasks: [...(tasks ?? []), ...(snapshot ? await uncoveredClaimTasks(context) : [])],
       changed: plan.resources
         .filter(({ action }) => action !== "same")
         .map(({ after }) => valueAt(after?.inputs, "metadata", "namespace")),

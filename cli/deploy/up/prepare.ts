@@ -37,6 +37,7 @@ import { refreshObjects } from "./refresh";
 import { reusedNames } from "./reusedNames";
 import { skippable } from "./skippableChecks";
 import { ensureSnapshot, needsSnapshot } from "./snapshot";
+import { requireRoomForClaims } from "./uncoveredClaims";
 import { deletePendingRevisions, findUnrecorded, revisionNotes } from "./unrecorded";
 import { backUpUpdated, inOwnCluster, updateNotes } from "./updateBackups";
 import { isFirstDeployment } from "./verification";
@@ -200,6 +201,7 @@ export async function prepare(
   interruption.throwIfAborted();
   progress.say(["", shown, "", ...doctorLines, ...outputs, guard.text, ""].join("\n"));
   if (guard.isRefused) throw new Error("The plan guard refused the plan. Nothing was deployed.");
+  await requireRoomForClaims(context, plan);
   if (!skipped.includes("charts")) {
     for (const warning of await checkCharts(context, plan)) progress.say(warning);
   }
