@@ -1,0 +1,464 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { parse } from "yaml";
+import { withScratchVolume } from "../../../cli/backups/data/scratchVolume";
+import type { DataContext } from "../../../cli/backups/loss/loss";
+import { apply, type Manifest, manifestOf } from "../../../cli/backups/loss/manifest";
+import { type LostClaim, type Recovery, RestoreRecord } from "../../../cli/backups/loss/record";
+import { createClaim } from "../../../cli/backups/recovery/claims";
+import { holdBack } from "../../../cli/backups/recovery/hold";
+import { releaseRoom } from "../../../cli/backups/recovery/room";
+import { Progress } from "../../../cli/base/terminal/progress";
+import type { Deployer } from "../../../cli/commands/restore/data/deployer";
+import { restoreData } from "../../../cli/commands/restore/data/run";
+import type { Plan, PlannedResource } from "../../../cli/deploy/guard/plan";
+import { requireRoomForClaims, uncoveredClaimTasks } from "../../../cli/deploy/up/uncoveredClaims";
+import { statusThrough } from "../../../cli/health/status/clusterStatus";
+import type { VerifyContext } from "../../../cli/health/verify/check";
+import { volumes } from "../../../cli/health/verify/checks/volumes";
+import { Sandbox } from "../../../cli/health/verify/sandbox";
+import { Application } from "../../../cli/stack/cluster/application";
+import { allowanceQuotas, isAllowanceRefusal } from "../../../cli/stack/cluster/hetznerClaims";
+import { nameOf, namespaceOf, storageClassOf, uidOf } from "../../../cli/stack/cluster/objects";
+import { storageClassesPath } from "../../../cli/stack/cluster/storageClasses";
+import { extended } from "../../../cli/stack/context";
+import {
+  allowancePolicies,
+  limitedClaimsPlugin,
+} from "../../../config/model/storage/allowanceAdmission";
+import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
+import type { ResourceQuota } from "../../../config/base/kubernetes/kinds/builtIn";
+import { messageOf } from "../../../config/base/messageOf";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import {
+  allowanceLabel,
+  allowanceManager,
+  allowanceQuota,
+} from "../../../config/model/storage/allowanceQuota";
+import { type Room, allowancesOf } from "../../../config/model/storage/allowances";
+import type { PlannedObject } from "../../../config/model/features/plan";
+import type { Settings } from "../../../config/sections/settings";
+import type { ControlPlane } from "../../../lab/controlPlane/controlPlane";
+import { describeWithControlPlane, until } from "../../../lab/tests/supervisor/testLab";
+import { settings as exampleSettings } from "../../../tests/support/settings";
+import { startAlone } from "../../grounds/controlPlane/alone";
+import { contextOfKubeconfig } from "../../harness/commandContext";
+
+/* The commands against the quotas, the admission policies and the controllers of a real control plane. No volume is created. */
+
+const hcloud = "hcloud-volumes";
+const one: Room = { count: 1, totalGiB: 10 };
+const allowed = ["full", "over", "moved", "late", "tested", "listed", "watched", "grown"];
+const settings: Settings = {
+  ...exampleSettings(),
+  hetznerVolumes: Object.fromEntries(allowed.map((name) => [name, one])),
+};
+
+const classOf = (name: string): JsonObject => ({
+  apiVersion: "storage.k8s.io/v1",
+  kind: "StorageClass",
+  metadata: {
+    name,
+    annotations: { "storageclass.kubernetes.io/is-default-class": String(name === hcloud) },
+  },
+  provisioner: "csi.hetzner.cloud",
+  parameters: { origin: name },
+  reclaimPolicy: "Retain",
+  volumeBindingMode: "WaitForFirstConsumer",
+});
+
+const claimSpec = (sizeGiB = 10, storageClassName = hcloud): JsonObject => ({
+  storageClassName,
+  accessModes: ["ReadWriteOnce"],
+  resources: { requests: { storage: `${sizeGiB}Gi` } },
+});
+
+/** @param id `<namespace>/<name>` */
+function claimOf(id: string, sizeGiB?: number, storageClass?: string): JsonObject {
+  const [namespace = "", name = ""] = id.split("/");
+  const spec = claimSpec(sizeGiB, storageClass);
+  return { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { namespace, name }, spec };
+}
+
+const namespaceNamed = (name: string): JsonObject => ({
+  apiVersion: "v1",
+  kind: "Namespace",
+  metadata: { name },
+});
+
+function manifestFor(object: JsonObject, manager: string): Manifest {
+  const kind = textAt(object, "kind").toLowerCase();
+  const resource = `${kind.replace(/y$/, "ie").replace(/ss$/, "sse")}s`;
+  return { ...manifestOf(object, resource), manager, object };
+}
+
+const plain = (object: PlannedObject): JsonObject => object as unknown as JsonObject;
+
+const quotaFor = (namespace: string, room: Room = one): JsonObject =>
+  plain(
+    allowanceQuota(namespace, allowancesOf({ ...settings, hetznerVolumes: { [namespace]: room } })),
+  );
+
+const asLost = (claim: Manifest, isReplica = false): LostClaim => ({
+  ...claim,
+  volume: "gone",
+  node: "",
+  isReplica,
+});
+
+describeWithControlPlane("the commands in a cluster with allowances", () => {
+  const directory = mkdtempSync(path.join(tmpdir(), "lab-"));
+  let controlPlane: ControlPlane;
+  let context: DataContext;
+
+  const send = (object: JsonObject, manager = "kustomize-controller"): Promise<void> =>
+    apply(context, manifestFor(object, manager));
+
+  const answerTo = (claim: JsonObject): Promise<string> =>
+    context.cluster
+      .ask({
+        method: "POST",
+        path: path.dirname(manifestFor(claim, "").path),
+        query: { dryRun: "All" },
+        body: claim,
+      })
+      .then(() => "accepted", messageOf);
+
+  const expectRefusal = (claim: JsonObject): Promise<unknown> =>
+    until("a refusal", async () => isAllowanceRefusal(await answerTo(claim)) || undefined);
+
+  const accepted = (object: JsonObject, manager?: string): Promise<unknown> =>
+    until("its acceptance", () => send(object, manager).then(() => true));
+
+  /** Gives a namespace claims, and then the allowance of the settings, as an update from a release without allowances does. */
+  async function withClaims(
+    name: string,
+    ...claims: readonly JsonObject[]
+  ): Promise<readonly Manifest[]> {
+    const labels = { [allowanceLabel]: "true" };
+    await send({ ...namespaceNamed(name), metadata: { name, labels } }, allowanceManager);
+    await send(quotaFor(name, { count: 9, totalGiB: 900 }), allowanceManager);
+    for (const claim of claims) await accepted(claim);
+    await send(namespaceNamed(name), allowanceManager);
+    if (allowed.includes(name)) await send(quotaFor(name), allowanceManager);
+    else await context.cluster.remove(manifestFor(quotaFor(name), "").path);
+    await expectRefusal(claimOf(`${name}/more`));
+    const live = claims.map((claim) => context.cluster.find(manifestFor(claim, "").path));
+    return (await Promise.all(live)).map((claim) =>
+      manifestOf(objectAt(claim), "persistentvolumeclaims"),
+    );
+  }
+
+  let recoveries = 0;
+  const recoveryOf = (parts: Partial<Recovery>): Recovery => ({
+    id: String((recoveries += 1)),
+    isNewCluster: false,
+    stores: [],
+    waiting: [],
+    namespaces: [],
+    claims: [],
+    databases: [],
+    adopted: [],
+    volumes: [],
+    leftOut: [],
+    withSurvivors: [],
+    optedIn: [],
+    withoutBackup: [],
+    ...parts,
+  });
+
+  const begin = (recovery: Recovery, cluster = context.cluster): Promise<void> =>
+    holdBack(extended(context, { cluster }), recovery, () => undefined);
+
+  async function finish(deploy: Deployer["deploy"] = () => Promise.resolve()): Promise<void> {
+    const progress = new Progress({ screen: { write: () => undefined } });
+    const { failures } = await restoreData(
+      context,
+      { objects: [], apps: [], deploy },
+      { progress, skipped: [] },
+    );
+    expect(failures).toEqual([]);
+    expect((await RestoreRecord.read(context.cluster))?.has("end")).toBe(true);
+  }
+
+  const uidsOf = (claims: readonly Manifest[]): Promise<readonly string[]> =>
+    Promise.all(claims.map(async (claim) => uidOf((await context.cluster.find(claim.path)) ?? {})));
+
+  async function expectReplaced(claims: readonly Manifest[]): Promise<void> {
+    const former = ["", ...claims.map(({ uid }) => uid)];
+    expect((await uidsOf(claims)).filter((uid) => former.includes(uid))).toEqual([]);
+  }
+
+  /** The quota is that of the program, no label is left, and a further claim is refused. */
+  async function expectStated(name: string): Promise<void> {
+    const quotas = (await allowanceQuotas(context.cluster)).filter(
+      (quota) => namespaceOf(quota) === name,
+    );
+    const stated: readonly ResourceQuota[] = allowed.includes(name) ? [quotaFor(name)] : [];
+    expect(quotas.map(({ spec }) => spec)).toEqual(stated.map(({ spec }) => spec));
+    expect(
+      await context.cluster.list("/api/v1/namespaces", { labelSelector: allowanceLabel }),
+    ).toEqual([]);
+    await expectRefusal(claimOf(`${name}/more`));
+  }
+
+  beforeAll(async () => {
+    controlPlane = await startAlone(directory, {}, [limitedClaimsPlugin([hcloud])]);
+    const given = contextOfKubeconfig(controlPlane.adminKubeconfig);
+    context = extended(given, { settings, identity: undefined });
+    for (const name of [hcloud, "older"]) await send(classOf(name));
+    for (const policy of allowancePolicies({ classes: [hcloud], keys: allowed }))
+      await send(plain(policy), allowanceManager);
+    await expectRefusal(claimOf("default/data", 10, "older"));
+  });
+
+  afterAll(async () => {
+    await controlPlane.stop();
+    rmSync(directory, { recursive: true, force: true });
+  });
+
+  describe("a restore", () => {
+    it("replaces a claim that fills its allowance", async () => {
+      const claims = await withClaims("full", claimOf("full/data"));
+      await begin(recoveryOf({ claims: claims.map((claim) => asLost(claim)) }));
+      await finish();
+      await expectReplaced(claims);
+      await expectStated("full");
+    });
+
+    it("replaces claims beyond an allowance, without one, and of an older class, after a kill at each write", async () => {
+      const claims = [
+        ...(await withClaims("over", claimOf("over/a"), claimOf("over/b", 30))),
+        ...(await withClaims("none", claimOf("none/a"), claimOf("none/b", 10, "older"))),
+      ];
+      const recovery = recoveryOf({ claims: claims.map((claim) => asLost(claim)) });
+      const roomAtDeletion: string[] = [];
+      for (let lastWrite = 1, isDone = false; !isDone; lastWrite += 1) {
+        let writes = 0;
+        const killed = context.cluster.guardedBy(() =>
+          (writes += 1) > lastWrite ? Promise.reject(new Error("killed")) : Promise.resolve(),
+        );
+        isDone = await begin(recovery, killed).then(
+          () => true,
+          (error: unknown) => (expect(messageOf(error)).toBe("killed"), false),
+        );
+        const [first] = await uidsOf(claims);
+        if (first !== claims[0]?.uid && roomAtDeletion.length === 0)
+          roomAtDeletion.push(...(await allowanceQuotas(context.cluster)).map(namespaceOf));
+      }
+      expect(roomAtDeletion).toContain("none");
+      await finish();
+      await expectReplaced(claims);
+      for (const name of ["over", "none"]) await expectStated(name);
+      // Without force, as Pulumi and Flux change their objects later.
+      for (const [object, fieldManager] of [
+        [quotaFor("over", { count: 3, totalGiB: 50 }), allowanceManager],
+        [claimOf("over/a"), "kustomize-controller"],
+      ] as const) {
+        const contentType = "application/apply-patch+yaml";
+        const request = {
+          path: manifestFor(object, "").path,
+          query: { fieldManager, dryRun: "All" },
+        };
+        await context.cluster.ask({ ...request, method: "PATCH", contentType, body: object });
+      }
+    });
+
+    it("has room for the claim that an operator creates under another name, and for no further one", async () => {
+      const claims = await withClaims("operated", claimOf("operated/db-1"));
+      await begin(recoveryOf({ claims: claims.map((claim) => asLost(claim, true)) }));
+      await accepted(claimOf("operated/db-2"), "operator");
+      await expectRefusal(claimOf("operated/db-3"));
+      await finish();
+      await expectStated("operated");
+    });
+
+    it("gives a claim the default class in a full allowance, if its own class is missing", async () => {
+      await withClaims("moved", claimOf("moved/other"));
+      const claim = manifestFor(claimOf("moved/data", 20, "proxmox"), "helm");
+      await createClaim(context, asLost(claim), false);
+      expect(storageClassOf(await context.cluster.find(claim.path))).toBe(hcloud);
+      await releaseRoom(context);
+      await expectStated("moved");
+    });
+
+    it("into a new cluster lets a chart, the program and Flux have the claims that the stack file does not cover", async () => {
+      const ofChart = manifestFor(claimOf("chart/data"), "helm");
+      const ofCode = manifestFor(claimOf("late/data", 20), "hybrid");
+      const ofFlux = manifestFor(claimOf("git/data"), "kustomize-controller");
+      const removed = manifestFor(claimOf("removed/data"), "hybrid");
+      const namespaces = ["chart", "git", "removed"].map((name) =>
+        manifestFor(namespaceNamed(name), "owner"),
+      );
+      const rebound = [ofChart, ofCode, ofFlux, removed];
+      await begin(recoveryOf({ isNewCluster: true, namespaces, rebound }));
+      const refused: string[] = [];
+      await finish(async () => {
+        if (!(await context.cluster.find("/api/v1/namespaces/late"))) {
+          await send(namespaceNamed("late"), allowanceManager);
+          await send(quotaFor("late"), allowanceManager);
+        }
+        // The engine starts within seconds, and sends each object once.
+        await sleep(1_500);
+        for (const claim of [ofChart, ofCode]) {
+          await apply(context, claim).catch((error: unknown) => {
+            refused.push(namespaceOf(claim.object));
+            throw error;
+          });
+        }
+      });
+      expect(refused).toEqual(["late"]);
+      expect((await uidsOf(rebound)).map(Boolean)).toEqual([true, true, true, false]);
+      for (const name of ["chart", "late", "git"]) await expectStated(name);
+    });
+  });
+
+  it.each(["tested", "untested"])(
+    "tests a backup in the namespace %s, which has no room, and leaves nothing",
+    async (name) => {
+      await withClaims(name, claimOf(`${name}/data`));
+      const app = new Application(context, name, () => undefined);
+      const look = async (): Promise<unknown> =>
+        Promise.all(
+          [storageClassesPath, app.path("core", "persistentvolumeclaims")].map(async (list) =>
+            (await context.cluster.list(list)).map(nameOf),
+          ),
+        );
+      const before = await look();
+      let storageClass: unknown;
+      await withScratchVolume(app, { like: "data" }, async (scratch) => {
+        const claim = await context.cluster.find(
+          app.path("core", `persistentvolumeclaims/${scratch}`),
+        );
+        storageClass = await context.cluster.find(`${storageClassesPath}/${storageClassOf(claim)}`);
+      });
+      expect(storageClass).toMatchObject({
+        reclaimPolicy: "Delete",
+        parameters: { origin: hcloud },
+      });
+      expect(await look()).toEqual(before);
+      await expectStated(name);
+    },
+  );
+
+  it("hybrid verify gets a claim of each class without an allowance", async () => {
+    const sandbox = new Sandbox(context, 5);
+    await sandbox.open();
+    await volumes.run({ sandbox, settings } as VerifyContext);
+    const claims = await sandbox.list(sandbox.path("v1", "persistentvolumeclaims"));
+    await sandbox.remove();
+    expect(claims.map(storageClassOf)).toEqual([`${sandbox.name}-0`, `${sandbox.name}-1`]);
+  });
+
+  describe("hybrid up", () => {
+    const upContext = () =>
+      ({
+        settings,
+        stack: "main",
+        administrator: () => Promise.resolve(context),
+      }) as unknown as Parameters<typeof uncoveredClaimTasks>[0];
+
+    it("lists the claims without cover, with lines that cover them", async () => {
+      await withClaims("listed", claimOf("listed/a"), claimOf("listed/b", 15));
+      await withClaims(
+        "unlisted",
+        claimOf("unlisted/a", 10, "older"),
+        claimOf("unlisted/home", 10, "proxmox"),
+      );
+      const [task = ""] = await uncoveredClaimTasks(upContext());
+      expect(task).toContain("  listed/b (15Gi)\n");
+      expect(task).not.toContain("unlisted/home");
+      const lines = parse(task.slice(task.indexOf("  hybrid:hetznerVolumes:"))) as Record<
+        string,
+        Record<string, Room>
+      >;
+      const stated = lines["hybrid:hetznerVolumes"];
+      expect(stated).toMatchObject({ listed: { count: 2, totalGiB: 25 }, "unlisted/older": one });
+      const covered = allowancesOf({
+        ...settings,
+        hetznerVolumes: { ...settings.hetznerVolumes, ...stated },
+      });
+      for (const name of new Set(Object.keys(stated ?? {}).map((key) => key.replace(/\/.*/, ""))))
+        await send(plain(allowanceQuota(name, covered)), allowanceManager);
+      expect(await uncoveredClaimTasks(upContext())).toEqual([]);
+    });
+
+    it("stops if the claim of a removed volume takes the room of a new one", async () => {
+      await withClaims("grown", claimOf("grown/former"));
+      const planned = (type: string, action: string, inputs: JsonObject) =>
+        ({
+          type,
+          action,
+          urn: `urn::::${resourceType.hetznerAllowances}$${type}::x`,
+          after: { inputs },
+        }) as unknown as PlannedResource;
+      const planOf = (claim: JsonObject, room: Room): Plan => ({
+        stack: "main",
+        resources: [
+          planned(resourceType.claim, "create", claim),
+          planned(resourceType.quota, "same", quotaFor("grown", room)),
+        ],
+      });
+      await expect(
+        requireRoomForClaims(upContext(), planOf(claimOf("grown/new"), one)),
+      ).rejects.toThrow(
+        /^grown\/new: .*grown\/former \(10Gi\).* grown: \{ count: 2, totalGiB: 20 \}$/s,
+      );
+      await requireRoomForClaims(
+        upContext(),
+        planOf(claimOf("grown/new"), { count: 2, totalGiB: 20 }),
+      );
+      await requireRoomForClaims(
+        upContext(),
+        planOf(claimOf("grown/former"), { count: 0, totalGiB: 0 }),
+      );
+    });
+  });
+
+  it("hybrid status names the key for a StatefulSet and an ephemeral volume", async () => {
+    await withClaims("watched", claimOf("watched/data"));
+    for (const name of ["bare", "ephemeral"]) await withClaims(name);
+    const labels = { app: "db" };
+    const workload = (
+      kind: string,
+      namespace: string,
+      spec: JsonObject,
+      pod: JsonObject = {},
+    ): JsonObject => ({
+      apiVersion: "apps/v1",
+      kind,
+      metadata: { namespace, name: "db" },
+      spec: {
+        selector: { matchLabels: labels },
+        template: {
+          metadata: { labels },
+          spec: { containers: [{ name: "db", image: "db:1" }], ...pod },
+        },
+        ...spec,
+      },
+    });
+    const volumeClaimTemplates = [{ metadata: { name: "data" }, spec: claimSpec() }];
+    for (const name of ["watched", "bare"])
+      await send(workload("StatefulSet", name, { volumeClaimTemplates }));
+    const volumes = [
+      { name: "scratch", ephemeral: { volumeClaimTemplate: { spec: claimSpec() } } },
+    ];
+    await send(workload("Deployment", "ephemeral", {}, { volumes }));
+    const advice = await until("the three refusals", async () => {
+      const { report } = await statusThrough(context.cluster, { stack: "main", settings });
+      const found = report.applications.flatMap(({ name, problems }) =>
+        problems.filter(({ cause }) => cause.includes("allowance")).map(({ next }) => [name, next]),
+      );
+      return found.length === 3 ? (Object.fromEntries(found) as unknown) : undefined;
+    });
+    expect(advice).toEqual({
+      watched: expect.stringContaining(
+        "raise count and totalGiB of hybrid:hetznerVolumes.watched",
+      ) as unknown,
+      bare: expect.stringMatching(/^add the entry "bare" .* hybrid:hetznerVolumes/) as unknown,
+      ephemeral: expect.stringMatching(/hybrid:hetznerVolumes|emptyDir/) as unknown,
+    });
+  });
+});
