@@ -74,8 +74,8 @@ const needless: readonly NeedlessRead[] = [
   },
   {
     rule: /^monthly-cost-/,
-    kind: /:(Deployment|DaemonSet|Service) inputs spec\b|:Release inputs values\b/,
-    why: "they are read for Hetzner's cloud controller and its Services, and this program has no such controller",
+    kind: /^kubernetes:\S+ inputs /,
+    why: "the allowances bound the cost of claims, and no controller of this program orders a load balancer",
   },
 ];
 
