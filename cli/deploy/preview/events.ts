@@ -16,6 +16,7 @@ const titles: Readonly<Record<string, string>> = {
   HybridCluster: "Cluster",
   ClusterNetwork: "Network",
   ClusterStorage: "Storage",
+  HetznerAllowances: "Storage",
   CertManager: "Certificates",
   GaleraDns: "DNS",
   ProviderDns: "DNS",
@@ -150,7 +151,18 @@ function subjectsOf(
     step === undefined || ownerKinds.has(textAt(step, "type"))
       ? step
       : ownerOf(byUrn.get(textAt(stateOf(step), "parent") || "none"));
-  const groups = groupBy(steps, (step) => ownerOf(step) ?? group(textAt(step, "urn")));
+  const apps = steps.filter((step) => textAt(step, "type") === resourceType.app);
+  const appsByName = new Map(apps.map((step) => [inputOf(step, "app"), step]));
+  // The allowance of an application is no child of it.
+  const appWithAllowance = (step: Json): Json | undefined => {
+    if (!textAt(step, "urn").includes(`${resourceType.hetznerAllowances}$`)) return undefined;
+    const metadata = objectAt(stateOf(step), "inputs", "metadata");
+    return appsByName.get(textAt(metadata, "namespace") || textAt(metadata, "name"));
+  };
+  const groups = groupBy(
+    steps,
+    (step) => ownerOf(step) ?? appWithAllowance(step) ?? group(textAt(step, "urn")),
+  );
   return new Map(
     [...groups].flatMap(([owner, own]) => {
       const operation =

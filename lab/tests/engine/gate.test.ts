@@ -145,7 +145,7 @@ it("gives a new class of Hetzner to the API servers one by one, and changes no w
   expect(await refusalOf("hcloud-volumes")).toContain("insufficient quota");
   expect(await refusalOf("hcloud-xfs")).toBe("");
   const hetznerVolumes = { "team/hcloud-xfs": { count: 1, totalGiB: 10 } };
-  const result = await up(true, { serverType: "cpx41", hetznerVolumes });
+  const result = await up(changed().length > 0, { serverType: "cpx41", hetznerVolumes });
   expect(result).toMatchObject({ code: 0 });
   expect(updates(result, "ConfigurationApply")).toEqual(oneByOne(controlPlanes));
   expect(await refusalOf("hcloud-xfs")).toContain("insufficient quota");

@@ -310,3 +310,12 @@ it("prints the failure impact of the discovery service", () => {
     /if the discovery service fails.*\n.*CUT OFF if it restarts\n.*some nodes.*\n.*all tunnels can drop/,
   );
 });
+
+it("counts the allowance of an application as its change, and any other as one of the storage", () => {
+  const types = "hybrid:cluster:HetznerAllowances$kubernetes:core/v1:ResourceQuota";
+  const quotas = ["wiki", "team"].map((namespace) =>
+    step("create", types, namespace, { new: { inputs: { metadata: { namespace } } } }),
+  );
+  const { changes } = eventsOf([...appSteps("wiki"), ...quotas]);
+  expect(changes.map(({ subject }) => subject.name)).toEqual(["wiki", "Storage"]);
+});
