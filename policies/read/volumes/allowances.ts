@@ -29,8 +29,8 @@ export function allowanceClasses(inputs: Inputs): readonly string[] | undefined 
 }
 
 export const isAllowanceQuota = (resource: ResourceValidationArgs): boolean =>
-  resource.type === "kubernetes:core/v1:ResourceQuota" &&
-  componentTypes(resource).at(-1) === resourceType.hetznerAllowances;
+  resource.type === resourceType.quota &&
+  componentTypes(resource).findLast(Boolean) === resourceType.hetznerAllowances;
 
 /** The allowances that the cluster enforces. */
 export const grantedAllowances = (inputs: Inputs): readonly ProgramAllowance[] =>
