@@ -1,9 +1,13 @@
-import { z } from "zod";
 import { FixableError } from "../../../config/base/fixableError";
 import type { ImageName } from "../../../config/model/images/imageName";
-import { bytesUpTo } from "../files/bytesUpTo";
-import { type Challenge, challengesIn } from "./challenge";
-import { redirectLimit, redirectTarget } from "./redirect";
+import { bytesUpTo } from "../../../config/base/bytesUpTo";
+import {
+  type Challenge,
+  challengesIn,
+  parseToken,
+  tokenUrl,
+} from "../../../config/base/http/challenge";
+import { redirectLimit, redirectTarget } from "../../../config/base/http/redirect";
 
 /* Requests of the OCI distribution API. */
 
@@ -21,8 +25,6 @@ export class RegistryError extends FixableError {
     super(message);
   }
 }
-
-const tokenSchema = z.object({ token: z.string().nullish(), access_token: z.string().nullish() });
 
 const isThisMachine = (host: string): boolean => /^(localhost|127(\.\d+){3})(:|$)/.test(host);
 
@@ -58,17 +60,6 @@ async function registryText({ body }: Response): Promise<string> {
 
 export type RegistryAnswer = Pick<Response, "url" | "headers"> & { readonly text: string };
 
-/** Where a challenge sends a client for its token. @param defaultScope for a challenge that names none */
-function tokenUrl({ parameters }: Challenge, defaultScope: string): URL {
-  const url = URL.parse(parameters.get("realm") ?? "");
-  if (url === null) throw new Error("it names no token service");
-  const service = parameters.get("service");
-  if (service) url.searchParams.append("service", service);
-  for (const scope of parameters.get("scope")?.match(/\S+/g) ?? [defaultScope])
-    url.searchParams.append("scope", scope);
-  return url;
-}
-
 /** The token in the response of a token service. @param subject the host that has named the service */
 async function tokenIn(response: Response, subject: string): Promise<string> {
   const { ok, status } = response;
@@ -77,17 +68,7 @@ async function tokenIn(response: Response, subject: string): Promise<string> {
     const reason = [401, 403].includes(status) ? "needs a login" : `returned the status ${status}`;
     throw new RegistryError(`${subject} ${reason}`, status);
   }
-  const text = await registryText(response);
-  try {
-    const answer = tokenSchema.parse(JSON.parse(text));
-    return z
-      .string()
-      .regex(/^[ -~]+$/)
-      .parse([answer.access_token, answer.token].find(Boolean));
-  } catch {
-    // The messages of the parser and of `fetch` would quote the token.
-    throw new Error("its token service returned no token");
-  }
+  return parseToken(await registryText(response));
 }
 
 /**

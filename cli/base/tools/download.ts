@@ -1,16 +1,10 @@
 import { createHash } from "node:crypto";
-import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
-import http, { type IncomingMessage } from "node:http";
-import https from "node:https";
-import tls from "node:tls";
-import { SocksProxyAgent } from "socks-proxy-agent";
 import { FixableError } from "../../../config/base/fixableError";
+import { downloadChunks, StatusError } from "../../../config/base/http/downloadChunks";
 import { messageOf } from "../../../config/base/messageOf";
-import { redirectLimit, redirectTarget } from "../http/redirect";
 import type { Installation } from "./installation";
 
-/** A stalled transfer ends, but not a slow one. */
 const silentSeconds = 10;
 
 /** The URL of a mirror or proxy may contain a password. */
@@ -30,51 +24,6 @@ export class DownloadError extends FixableError {
 export const urlOf = (file: string, { RELEASE_MIRROR }: NodeJS.ProcessEnv): string =>
   RELEASE_MIRROR ? `${RELEASE_MIRROR.replace(/\/+$/, "")}/${file}` : `https://${file}`;
 
-const isExempt = (hostname: string, noProxy = ""): boolean =>
-  noProxy
-    .split(",")
-    .map((entry) => entry.trim().replace(/^\./, ""))
-    .some((entry) => entry === "*" || `.${hostname}`.endsWith(`.${entry}`));
-
-/** Reads the proxy variables as curl does. */
-function agentFor({ protocol, hostname }: URL, env: NodeJS.ProcessEnv): http.Agent {
-  const variable = (...names: readonly string[]): string | undefined =>
-    names.flatMap((name) => [env[name], env[name.toUpperCase()]]).find(Boolean);
-  const name = protocol.replace(":", "_proxy");
-  const proxy = isExempt(hostname, variable("no_proxy"))
-    ? undefined
-    : variable(name, "all_proxy")?.replace(/^(?!\w+:\/\/)/, "http://");
-  const timeout = silentSeconds * 1_000;
-  if (proxy?.startsWith("socks")) return new SocksProxyAgent(proxy, { timeout });
-  return new (protocol === "http:" ? http : https).Agent({ proxyEnv: { [name]: proxy }, timeout });
-}
-
-async function get(
-  first: string,
-  env: NodeJS.ProcessEnv,
-  signal: AbortSignal,
-): Promise<IncomingMessage> {
-  const ca = [...tls.getCACertificates("default"), ...tls.getCACertificates("system")];
-  let url = new URL(first);
-  for (let count = 0; ; count += 1) {
-    const client = url.protocol === "http:" ? http : https;
-    const request = client.get(url, { agent: agentFor(url, env), ca, signal });
-    request.on("error", () => undefined);
-    const [response] = (await once(request, "response", { signal })) as [IncomingMessage];
-    const { statusCode = 0, headers } = response;
-    if (statusCode === 200) return response;
-    response.destroy();
-    if (headers.location === undefined || count === redirectLimit) {
-      throw new DownloadError(`${first}: HTTP status ${statusCode}`, statusCode);
-    }
-    url = redirectTarget(url, headers.location);
-  }
-}
-
-/** If every address of a host fails, the error has only a code. */
-const reasonOf = (error: unknown): string =>
-  (error as Partial<AggregateError>).errors?.map(messageOf).join(", ") ?? messageOf(error);
-
 /**
  * Downloads a URL to a file.
  *
@@ -86,18 +35,16 @@ export async function downloadFile(
   file: string,
   { env, interruption, progress }: Installation,
 ): Promise<string> {
-  const silence = new AbortController();
-  const timer = setTimeout(() => {
-    silence.abort();
-  }, silentSeconds * 1_000);
   const digest = createHash("sha256");
+  let total = 0;
+  const onResponse = (headers: Headers): void => {
+    total = Math.round(Number(headers.get("content-length")) / 1e6);
+  };
   async function* chunks(): AsyncGenerator<Buffer> {
     try {
-      const response = await get(url, env, AbortSignal.any([interruption, silence.signal]));
-      const total = Math.round(Number(response.headers["content-length"] ?? 0) / 1e6);
+      const options = { env, signal: interruption, silentSeconds, onResponse };
       let size = 0;
-      for await (const chunk of response as AsyncIterable<Buffer>) {
-        timer.refresh();
+      for await (const chunk of downloadChunks(new URL(url), options)) {
         digest.update(chunk);
         size += chunk.length;
         progress.status(`${Math.round(size / 1e6)}${total > 0 ? ` of ${total}` : ""} MB`);
@@ -105,15 +52,10 @@ export async function downloadFile(
       }
     } catch (error) {
       interruption.throwIfAborted();
-      if (error instanceof DownloadError) throw error;
-      const reason = silence.signal.aborted ? `no data for ${silentSeconds} s` : reasonOf(error);
-      throw new DownloadError(`${url}: ${reason}`);
+      const status = error instanceof StatusError ? error.status : undefined;
+      throw new DownloadError(`${url}: ${messageOf(error)}`, status);
     }
   }
-  try {
-    await writeFile(file, chunks());
-    return digest.digest("hex");
-  } finally {
-    clearTimeout(timer);
-  }
+  await writeFile(file, chunks());
+  return digest.digest("hex");
 }

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { zipSync } from "fflate";
 import { plugins } from "../../../catalog/plugins";
-import { redirectTarget } from "../../../cli/base/http/redirect";
+import { redirectTarget } from "../../../config/base/http/redirect";
 import { Progress } from "../../../cli/base/terminal/progress";
 import { install } from "../../../cli/base/tools/install";
 import type { Platform } from "../../../cli/base/tools/platform";
