@@ -3,7 +3,7 @@ import { binarySuffixes } from "../../config/base/quantity";
 import { textOrEmpty, valueAt } from "../../config/base/values";
 import { podRequest } from "./capacity";
 import { listAt } from "../../config/base/lists";
-import type { ProgramNode } from "./placement";
+import { nodeList, type ProgramNode } from "./placement";
 import { containersOf, type PodGroup } from "./podGroups";
 import { antiAffinityTerms, isKeptApart, termSelects } from "./podSelectors";
 import type { Workload } from "./workloadTypes";
@@ -17,6 +17,8 @@ interface Constraint {
   readonly load: (neighbour: Workload) => number;
   /** With it, a pod loads all nodes that share this label with its own. */
   readonly topologyKey?: string;
+  /** Constraints with the same key give each pod the same load, and each node the same size. */
+  readonly loadKey?: string;
 }
 
 const byteResource = /^(memory|ephemeral-storage|hugepages-.*)$/;
@@ -48,6 +50,7 @@ function requestConstraints({ podSpec }: Workload): readonly Constraint[] {
         name: shownRequest(resource, request),
         limit: (node) => (node.allocatable?.(resource) ?? NaN) - request + roundingMargin,
         load: (neighbour) => podRequest(neighbour.podSpec, resource),
+        loadKey: resource,
       },
     ];
   });
@@ -83,21 +86,41 @@ function hostPortConstraint(workload: Workload): Constraint {
     name: `its host port ${ownPorts.map(({ port }) => port).join(", ")}`,
     limit: () => 1,
     load: (neighbour) => Number(ownPorts.length > 0 && hostPorts(neighbour).some(isOwn)),
+    loadKey: JSON.stringify(ownPorts),
   };
 }
 
 const mayAvoid = (owner: Workload, target: Workload, topologyKey: string): boolean =>
   antiAffinityTerms(owner, topologyKey).some((term) => termSelects(term, owner, target) !== false);
 
+/** What is the same for all pods that compete with the same groups. Without it, each pod would read all others. */
+interface Shared {
+  /** The topology keys of the groups' anti-affinities. */
+  topologyKeys?: ReadonlySet<string>;
+  /** By the `loadKey` of a constraint, and the loaded nodes. */
+  readonly loads: Map<string, number>;
+}
+
+const sharedByGroups = new WeakMap<readonly PodGroup[], Shared>();
+
+function sharedBy(groups: readonly PodGroup[]): Shared {
+  const shared = sharedByGroups.get(groups) ?? { loads: new Map<string, number>() };
+  sharedByGroups.set(groups, shared);
+  return shared;
+}
+
 /** One for each topology key. The scheduler also respects the terms of the pods that it has placed. */
 function antiAffinityConstraints(
   workload: Workload,
   groups: readonly PodGroup[],
 ): readonly Constraint[] {
-  const keys = groups
-    .flatMap((group) => antiAffinityTerms(group.workload))
-    .map((term) => String(valueAt(term, "topologyKey")));
-  return [...new Set(keys)].map((key) => ({
+  const shared = sharedBy(groups);
+  shared.topologyKeys ??= new Set(
+    groups
+      .flatMap((group) => antiAffinityTerms(group.workload))
+      .map((term) => String(valueAt(term, "topologyKey"))),
+  );
+  return [...shared.topologyKeys].map((key) => ({
     name: `a podAntiAffinity by ${key}`,
     topologyKey: key,
     limit: () => 1,
@@ -124,12 +147,11 @@ interface Competitor {
 
 function competitorsOf(
   constraint: Constraint,
-  own: Workload,
-  nodes: readonly ProgramNode[],
+  sizes: ReadonlyMap<ProgramNode, number>,
   groups: readonly PodGroup[],
+  own?: Workload,
 ): readonly Competitor[] {
-  const { limit, load } = constraint;
-  const sizes = new Map(nodes.map((node) => [node, limit(node) + load(own)]));
+  const { load } = constraint;
   const loading = groups
     .map((group) => ({ group, loadPerPod: load(group.workload) }))
     .filter(({ loadPerPod }) => loadPerPod > 0);
@@ -165,6 +187,35 @@ function highestLoad(
   return loadPerPod * Math.min(ifAllAtWorstPlace, ifOneAtEachPlace);
 }
 
+/** The highest load that the competitors of a pod can put on some of its nodes together. */
+type Load = (loaded: readonly ProgramNode[]) => number;
+
+function loadUnder(
+  constraint: Constraint,
+  own: PodGroup,
+  nodes: readonly ProgramNode[],
+  groups: readonly PodGroup[],
+): Load {
+  const { limit, load, loadKey } = constraint;
+  const { workload } = own;
+  const sizes = new Map(nodes.map((node) => [node, limit(node) + load(workload)]));
+  const totalOf = (competitors: readonly Competitor[], loaded: readonly ProgramNode[]): number =>
+    sum(competitors.map((competitor) => highestLoad(competitor, loaded, constraint)));
+  if (loadKey === undefined) {
+    const competitors = competitorsOf(constraint, sizes, groups, workload);
+    return (loaded) => totalOf(competitors, loaded);
+  }
+  const { loads } = sharedBy(groups);
+  const wholeGroup = competitorsOf(constraint, sizes, [own]);
+  const siblings = competitorsOf(constraint, sizes, [own], workload);
+  return (loaded) => {
+    const key = [loadKey, nodeList(nodes), nodeList(loaded)].join("\n");
+    const ofAll = loads.get(key) ?? totalOf(competitorsOf(constraint, sizes, groups), loaded);
+    loads.set(key, ofAll);
+    return Math.max(0, ofAll - totalOf(wholeGroup, loaded)) + totalOf(siblings, loaded);
+  };
+}
+
 /** What one constraint can do to the nodes of a pod. */
 interface Effect {
   readonly name: string;
@@ -176,7 +227,7 @@ interface Effect {
 
 function effectOf(
   constraint: Constraint,
-  competitors: readonly Competitor[],
+  loadOn: Load,
   nodes: readonly ProgramNode[],
   unknownLimit: number,
 ): Effect {
@@ -184,8 +235,6 @@ function effectOf(
     const limit = constraint.limit(node);
     return Number.isNaN(limit) ? unknownLimit : limit;
   };
-  const loadOn = (loaded: readonly ProgramNode[]): number =>
-    sum(competitors.map((competitor) => highestLoad(competitor, loaded, constraint)));
   const closable = nodes.filter((node) => limitOf(node) <= loadOn([node]));
 
   // The load closes the most nodes if it goes to the smallest ones first.
@@ -203,23 +252,24 @@ function effectOf(
  * What can close all of some nodes to the last pod of a group. The result is empty only if that pod finds a node
  * wherever the scheduler has placed the others.
  *
+ * @param groups includes the pod's own
  * @param unknownLimit counts for a node of unknown size
  */
 export function blockingConstraints(
-  { workload }: PodGroup,
+  group: PodGroup,
   nodes: readonly ProgramNode[],
   groups: readonly PodGroup[],
   unknownLimit: number,
 ): readonly string[] {
+  const { workload } = group;
   const constraints = [
     ...requestConstraints(workload),
     hostPortConstraint(workload),
     ...antiAffinityConstraints(workload, groups),
   ];
-  const effects = constraints.map((constraint) => {
-    const competitors = competitorsOf(constraint, workload, nodes, groups);
-    return effectOf(constraint, competitors, nodes, unknownLimit);
-  });
+  const effects = constraints.map((constraint) =>
+    effectOf(constraint, loadUnder(constraint, group, nodes, groups), nodes, unknownLimit),
+  );
   const closesEnough = sum(effects.map(({ closedAtOnce }) => closedAtOnce)) >= nodes.length;
   const reachesAll = nodes.every((node) => effects.some(({ closable }) => closable.includes(node)));
   if (!closesEnough || !reachesAll) return [];

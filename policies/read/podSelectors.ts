@@ -100,11 +100,17 @@ export function termSelects(term: unknown, owner: Workload, target: Workload): M
   ]);
 }
 
+/** The rule on fit asks for the terms of each pair of workloads. */
+const termsByWorkload = new WeakMap<Workload, readonly unknown[]>();
+
 /** The required terms of a pod's anti-affinity; with a topology key, only those for it. */
-export const antiAffinityTerms = ({ podSpec }: Workload, key?: string): readonly unknown[] =>
-  listAt(podSpec, "affinity", "podAntiAffinity", required).filter(
-    (term) => key === undefined || valueAt(term, "topologyKey") === key,
-  );
+export function antiAffinityTerms(workload: Workload, key?: string): readonly unknown[] {
+  const terms =
+    termsByWorkload.get(workload) ??
+    listAt(workload.podSpec, "affinity", "podAntiAffinity", required);
+  termsByWorkload.set(workload, terms);
+  return terms.filter((term) => key === undefined || valueAt(term, "topologyKey") === key);
+}
 
 /** Whether pods of a workload are certain never to share a node. */
 export function isKeptApart(pods: Workload): boolean {
