@@ -67,6 +67,7 @@ export const chartsByName: ReadonlyMap<string, Chart> = new Map(
 
 /** The name of a chart in a reference such as `oci://registry/charts/cilium` or `cilium-1.20.2.tgz`. */
 export function chartNameOf(reference: string): string {
-  const fileName = reference.replace(/\/+$/, "").split("/").at(-1) ?? "";
+  const withoutQuery = reference.replace(/\/*(\?.*)?$/s, "");
+  const fileName = withoutQuery.split("/").at(-1) ?? "";
   return fileName.replace(/-v?\d[^/]*\.tgz$|@sha256:.*/, "");
 }

@@ -11,7 +11,8 @@ export const providerComponents = /^kubernetes:(helm\.sh\/v4|yaml\/v2|kustomize\
 
 /** The arguments that decide on the objects, besides paths. */
 const shownKeys = [
-  ["version", "devel", "plainHttp", "name", "namespace", "values", "valueYamlFiles"],
+  ["version", "devel", "plainHttp", "dependencyUpdate", "skipCrds"],
+  ["name", "namespace", "values", "valueYamlFiles"],
   ["yaml", "objs"],
 ].flat();
 

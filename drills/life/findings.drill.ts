@@ -283,7 +283,7 @@ async function run(estate: Estate): Promise<void> {
     writeCode(bench, harmless("pending"));
     await context.step("deployed findings are refused", () => deployedFindings(bench));
     await context.step("status, doctor, backup and purge", () => withoutEngine(bench));
-    // A rule that the owner has made mandatory now refuses the failed download too.
+    // `charts-are-rendered` refuses the failed download, and so does a rule that the owner has made mandatory.
     owner.edit((file) => {
       file.setIn(["config", "hybrid:policy", "rules", "charts-are-known"], "mandatory");
     });

@@ -3,6 +3,7 @@ import path from "node:path";
 import { defaultVersions } from "../../catalog/images";
 import type { JsonObject } from "../../config/base/json";
 import { messageOf } from "../../config/base/messageOf";
+import type { ChartSource } from "../../config/base/render/chartSource";
 import { fetchChart } from "../../config/base/render/fetchChart";
 import { manifestsIn } from "../../config/base/render/manifests";
 import { hasExternalSchema, renderChart } from "../../config/base/render/renderChart";
@@ -12,7 +13,7 @@ import { chartModel } from "./models";
 import { renderModel } from "./models/render";
 
 /** A Helm release as the program requests it. */
-export interface ReleaseRequest {
+export interface ReleaseRequest extends Pick<ChartSource, "dependencies"> {
   readonly name: string;
   readonly namespace: string;
   /** A directory, or the name or reference of a chart. */
@@ -26,8 +27,8 @@ export interface ReleaseRequest {
 /** Marks a release whose chart cannot be rendered. None of its pods run. */
 export const notSimulatedLabel = "lab.hybrid.cluster/not-simulated";
 
-/** Time for a chart repository to answer. */
-const downloadSeconds = 20;
+/** For each start of Helm. */
+const timeoutSeconds = 120;
 
 const objectsIn = (text: string): readonly ApiObject[] =>
   manifestsIn(text) as unknown as readonly ApiObject[];
@@ -45,8 +46,8 @@ function plainManifests(chart: string): readonly ApiObject[] | undefined {
 /** Renders a chart with the real Helm, for the version of the lab's API server. */
 const withHelm = (request: ReleaseRequest): Promise<readonly ApiObject[]> =>
   withTemporaryFolder("helm", async (scratch) => {
-    const options = { directory: process.cwd(), scratch, timeoutSeconds: downloadSeconds };
-    const file = await fetchChart(request, options);
+    const options = { directory: process.cwd(), scratch, timeoutSeconds };
+    const { file } = await fetchChart(request, { ...options, trustsCache: "offline" });
     const kubernetesVersion = defaultVersions.kubernetes;
     const release = { ...request, kubernetesVersion, hasDefinitions: true };
     const text = await renderChart(file, release, options).catch((error: unknown) => {
@@ -69,7 +70,8 @@ export async function manifestsOf(request: ReleaseRequest): Promise<readonly Api
   if (!isDirectory && model !== undefined) {
     return [...(model.extras.definitions ?? []), ...renderModel(model, request)];
   }
-  const plain = isDirectory ? plainManifests(chart) : undefined;
+  const plain =
+    isDirectory && request.dependencies === undefined ? plainManifests(chart) : undefined;
   if (plain !== undefined) return plain;
   try {
     return await withHelm(request);

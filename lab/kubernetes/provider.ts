@@ -190,6 +190,7 @@ function requestOf(inputs: Properties): ReleaseRequest {
     chart: textAt(inputs, "chart"),
     ...(repository !== "" && { repository }),
     version: textAt(inputs, "version"),
+    ...(inputs["dependencyUpdate"] === true && { dependencies: "declared" }),
     values: isObject(inputs["values"]) ? inputs["values"] : {},
   };
 }

@@ -89,6 +89,26 @@ it("reports a repository that is down, a wrong type and a missing version togeth
   );
 });
 
+it("gets the dependencies that the provider would download", async () => {
+  const chart = path.join(directory, "wrapper");
+  const dependencies = [{ name: "notes", version: "1.0.0", repository: repo }];
+  mkdirSync(chart);
+  const metadata = { apiVersion: "v2", name: "wrapper", version: "1.0.0", dependencies };
+  writeFileSync(path.join(chart, "Chart.yaml"), JSON.stringify(metadata));
+  const release = { chart, repositoryOpts: {} };
+
+  expect(await check([{ ...release, dependencyUpdate: true }])).toEqual([]);
+  await expect(check([release])).rejects.toThrow("missing in charts/");
+});
+
+it("prints no token of a repository's URL", async () => {
+  const repositoryOpts = { repo: `${repo}/down/quiet?token=quiet` };
+  const [warning] = await check([{ repositoryOpts }], "update");
+
+  expect(warning).toContain("503");
+  expect(warning).not.toContain("quiet");
+});
+
 it("only warns for a running cluster", async () => {
   const warnings = await check([{ values: { strict: true } }], "update");
   expect(warnings).toEqual([expect.stringMatching(/^warning: .*limited/)]);

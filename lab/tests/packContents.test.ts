@@ -35,7 +35,6 @@ function registryFile(url: string): Buffer | undefined {
 
 const server = createServer(({ url = "" }, response) => {
   requests.push(url);
-  if (url.startsWith("/down")) return void response.writeHead(503).end();
   sendContent(response, url.startsWith("/v2/") ? registryFile(url) : readFileSync(at(url)));
 });
 
@@ -318,32 +317,6 @@ describe("a chart", () => {
     expect([refusing(messages), costIn(messages)]).toEqual([[], "at least 0.57"]);
   });
 
-  it("that keeps a password with lookup is rendered as for its first installation", async () => {
-    const chart = chartWith(claim("data", "10Gi"));
-    write(path.basename(chart), {
-      "templates/secret.yaml": '{{ $old := lookup "v1" "Secret" "a" "b" }}\nkind: Secret',
-    });
-
-    expect(costIn(await messagesOn(release({ chart })))).toBe("at least 0.57");
-  });
-
-  it.each(["Secret", "Service"])("is exact if its values reach no lookup of a %s", async (kind) => {
-    const optional = `{{ if .Values.ports }}{{ $old := lookup "v1" "${kind}" "a" "b" }}{{ end }}`;
-    const chart = chartWith(claim("data", "10Gi"));
-    write(path.basename(chart), { "templates/optional.yaml": optional });
-    // Helm does not render a subchart that is switched off.
-    const child = chartWith('{{ $all := lookup "v1" "Node" "" "" }}', `child-${charts}`);
-    await outputOf("helm", ["package", child, "-d", `${chart}/charts`], { env: process.env });
-    const dependencies = [{ name: path.basename(child), version: "1.0.0", condition: "child" }];
-    const description = { apiVersion: "v2", name: "parent", version: "1.0.0", dependencies };
-    write(path.basename(chart), { "Chart.yaml": JSON.stringify(description) });
-
-    expect(costIn(await messagesOn(release({ chart, values: { child: false } })))).toBe("0.57");
-    expect(await doubtsOn(release({ chart, values: { child: false, ports: true } }))).toContain(
-      "with lookup",
-    );
-  });
-
   it("runs no plugin of the user's Helm", async () => {
     const marker = at("plugin-ran");
     write("plugins/get", {
@@ -361,14 +334,8 @@ describe("a chart", () => {
 
 describe("what cannot be rendered", () => {
   const persistence = { enabled: true, storageClass: "hcloud-volumes", size: "30Gi" };
-  const lookup = `{{ if not (lookup "v1" "PersistentVolumeClaim" "a" "b") }}\n${claim("data", "900Gi")}{{ end }}`;
-  const withSubchart = async (): Promise<string> => {
-    const [parent, child] = [chartWith(""), chartWith(lookup)];
-    await outputOf("helm", ["package", child, "-d", `${parent}/charts`], { env: process.env });
-    return parent;
-  };
 
-  it.each<[string, () => object | Promise<object>]>([
+  it.each<[string, () => object]>([
     [
       "needs credentials",
       () => ({ ...remote(), repositoryOpts: { repo: `http://${address}`, password: "quiet" } }),
@@ -378,18 +345,15 @@ describe("what cannot be rendered", () => {
       () => ({ ...remote(), repositoryOpts: { repo: `http://me:quiet@${address}` } }),
     ],
     ["needs credentials", () => ({ chart: `http://:quiet@${address}/notes-1.0.0.tgz` })],
-    ["503", () => ({ ...remote(), repositoryOpts: { repo: `http://${address}/down` } })],
     ["neither a file nor a URL", () => ({ chart: "alias/notes" })],
     ["a post-renderer", () => ({ chart: notes, postrender: "./change.sh" })],
-    ["all.yaml reads the cluster with lookup", () => ({ chart: chartWith(lookup) })],
-    ["all.yaml reads the cluster with lookup", async () => ({ chart: await withSubchart() })],
     ["it broke", () => ({ chart: chartWith('{{ fail "it broke" }}') })],
     [
       "values.persistence is a secret",
       () => ({ chart: notes, values: { persistence: secret(persistence) } }),
     ],
   ])("is named with '%s', and judged by its values", async (reason, inputs) => {
-    const subjects = release({ values: { persistence }, ...(await inputs()) });
+    const subjects = release({ values: { persistence }, ...inputs() });
     const doubts = await doubtsOn(subjects);
 
     expect(doubts).toContain(reason);
@@ -419,15 +383,13 @@ describe("what cannot be rendered", () => {
   it("is named without Helm, which `hybrid preview` then installs", async () => {
     setUp({ PATH: directory, [factsVariable]: at("facts") });
 
-    expect(await doubtsOn(release({ chart: notes }))).toContain(
-      "helm is not installed; run `hybrid tools`",
-    );
+    expect(await doubtsOn(release({ chart: notes }))).toContain("helm is not installed");
     expect(readFileSync(at("facts"), "utf8")).toContain('{"missingProgram":"helm"}');
   });
 });
 
 it.each(Object.entries(kindsOfCharts).filter(([chart]) => chart !== "gateway-api-crds"))(
-  "the kinds that Helm is told of %s are those of its model",
+  "Helm is told each kind of the model of %s",
   (chart, kindsByVersion) => {
     const { definitions = [], objects } = chartModel(chart)?.extras ?? {};
     const context = {
@@ -448,7 +410,7 @@ it.each(Object.entries(kindsOfCharts).filter(([chart]) => chart !== "gateway-api
     const told = Object.entries(kindsByVersion).flatMap(([version, kinds]) =>
       kinds.split(" ").map((kind) => `${version}/${kind}`),
     );
-    expect(served).toEqual(expect.arrayContaining(told));
+    expect(told).toEqual(expect.arrayContaining(served));
   },
 );
 

@@ -164,6 +164,39 @@ function reporter(
   };
 }
 
+/** A chart can repeat one fault in each of its objects. */
+const mostFindingsOfResource = 20;
+
+/** Runs a check, and reports the number of its further findings in place of each of them. */
+function withoutFlood(
+  configured: Exempting,
+  report: Report,
+  check: (report: Report) => void,
+): void {
+  const counts = new Map<string, number>();
+  const firstOmitted = new Map<string, Finding>();
+  try {
+    check((finding) => {
+      const { urn, subject } = finding;
+      if (urn === undefined || isExempt(configured.exemptions ?? [], subject)) {
+        report(finding);
+        return;
+      }
+      const count = (counts.get(urn) ?? 0) + 1;
+      counts.set(urn, count);
+      if (count <= mostFindingsOfResource) report(finding);
+      else if (!firstOmitted.has(urn)) firstOmitted.set(urn, finding);
+    });
+  } finally {
+    // Also if the check ends with unknown values.
+    for (const [urn, finding] of firstOmitted) {
+      const rest = (counts.get(urn) ?? 0) - mostFindingsOfResource - 1;
+      const actual = `${finding.actual} (and ${rest} more findings in the same resource)`;
+      report(rest === 0 ? finding : { ...finding, actual });
+    }
+  }
+}
+
 /** A rule about single resources. It reads their inputs before they are created. */
 export function resourceRule<T extends Thresholds>(
   texts: RuleTexts<T>,
@@ -200,7 +233,9 @@ export function stackRule<T extends Thresholds>(
       // The same objects, because they refer to each other.
       const resources = stack.resources.map(named);
       notingUnchecked({ rule: texts.name, isOfStack: true }, () => {
-        check(resources, settings, report);
+        withoutFlood(configured, report, (limited) => {
+          check(resources, settings, limited);
+        });
       });
     },
   };

@@ -99,6 +99,7 @@ function unreadInRelease(release: Release, { props }: ResourceValidationArgs): s
   if (release.chart === undefined) return "its chart is not in the catalogue";
   if (release.chart.isPartial) return "the catalogue describes only a part of its chart";
   if (props["postrender"]) return "a post-renderer changes its objects";
+  if (props["reuseValues"]) return "reuseValues keeps its earlier values";
   return unreadInValues(release.value(""));
 }
 

@@ -1,18 +1,36 @@
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import type { ResourceValidationArgs } from "@pulumi/policy";
+import { withoutUrlCredentials } from "../../config/base/render/credentials";
+import { RenderFailure } from "../../config/base/render/errors";
 import { filesMatching } from "../../config/base/render/filePatterns";
-import { manifestsIn } from "../../config/base/render/manifests";
+import { limitedManifests } from "../../config/base/render/manifests";
 import { projectDirectory } from "../../config/base/root";
 import { elementReaders, toText } from "../../config/base/values";
 import { decodeText } from "../../config/file/yamlText";
-import { unchecked } from "../engine/unknown";
+import { known, unchecked } from "../engine/unknown";
 import { insideOf } from "./contents/inside";
 
 const bundleType = /^kubernetes:yaml(?:\/v2)?:Config(?:File|Group)$/;
 
-const objectsIn = (text: string): readonly (() => unknown)[] =>
-  manifestsIn(text).map((object) => (): unknown => object);
+/** A reader that throws the error for something unchecked. */
+const unreadable = (statement: string, cause?: unknown) => (): never => {
+  throw Object.assign(unchecked([statement]), { cause });
+};
+
+/** The limit that has made a reader of `bundledObjects` throw this error, if any. */
+export const failureOf = (error: unknown): RenderFailure | undefined =>
+  error instanceof Error && error.cause instanceof RenderFailure ? error.cause : undefined;
+
+/** @param origin its name in a message */
+function objectsIn(readText: () => string, origin: string): readonly (() => unknown)[] {
+  try {
+    return limitedManifests([readText()]).map((object) => (): unknown => object);
+  } catch (error) {
+    const reason = error instanceof RenderFailure ? error.problem : "no rule reads it";
+    return [unreadable(`the objects of ${origin} can't be known, because ${reason}`, error)];
+  }
+}
 
 /**
  * The provider expands the patterns of `yaml.v2`, and the SDK the others, as a shell does. A pattern without a match
@@ -26,19 +44,11 @@ function filesOf(pattern: string, type: string): readonly string[] {
 }
 
 /** Objects of a YAML file of the project. URLs are not read. */
-function objectsOfFile(file: string, owner: string): readonly (() => unknown)[] {
-  try {
-    return objectsIn(decodeText(readFileSync(path.resolve(projectDirectory(), file))));
-  } catch {
-    return [
-      () => {
-        throw unchecked([
-          `the objects of ${file} (${owner}) can't be known, because no rule reads it`,
-        ]);
-      },
-    ];
-  }
-}
+const objectsOfFile = (file: string, owner: string): readonly (() => unknown)[] =>
+  objectsIn(
+    () => decodeText(readFileSync(path.resolve(projectDirectory(), file))),
+    `${withoutUrlCredentials(file)} (${owner})`,
+  );
 
 /**
  * Readers of the objects of a `ConfigFile`, a `ConfigGroup`, or a rendered chart or directory. The Kubernetes provider
@@ -60,7 +70,21 @@ export function bundledObjects(
   ];
   return [
     ...paths.flatMap((written) => objectsOfFile(written, `'${name}'`)),
-    ...list(yaml).flatMap((read) => objectsIn(toText(read()))),
+    ...list(yaml)
+      .map((read) => toText(read()))
+      .flatMap((text) => objectsIn(() => text, `'${name}'`)),
     ...list(objs),
   ];
+}
+
+/** The limit that a file or a text of a `ConfigFile` or a `ConfigGroup` exceeds. */
+export function yamlFailure(resource: ResourceValidationArgs): RenderFailure | undefined {
+  for (const read of known(() => bundledObjects(resource))?.value ?? []) {
+    try {
+      read();
+    } catch (error) {
+      if (failureOf(error) !== undefined) return failureOf(error);
+    }
+  }
+  return undefined;
 }

@@ -71,6 +71,7 @@ import { sitesAreRequiredNotPreferred } from "./placement/sitesAreRequiredNotPre
 import { bitnamiIsAbsent } from "./pods/bitnamiIsAbsent";
 import { chartsAreKnown } from "./pods/chartsAreKnown";
 import { chartsArePinned } from "./pods/chartsArePinned";
+import { chartsAreRendered } from "./pods/chartsAreRendered";
 import { containersHaveMemoryLimits } from "./pods/containersHaveMemoryLimits";
 import { hostAccessIsAllowlisted } from "./pods/hostAccessIsAllowlisted";
 import { imagesArePinned } from "./pods/imagesArePinned";
@@ -168,6 +169,7 @@ export const rulesWith = (ofFeatures: Policies): Policies => [
   recordsComeFromRoutes,
   routesHaveNoOtherRecords,
   bitnamiIsAbsent,
+  chartsAreRendered,
   chartsAreKnown,
   chartsArePinned,
   imagesArePinned,

@@ -1,11 +1,11 @@
 import { rules } from "../../policies/rules";
-import { type Subject, violationsOf } from "./violationsOf";
+import { asOneRun, type Subject, violationsOf } from "./violationsOf";
 
 /** The messages of the rules on placement, volumes and cost, by rule. A silent rule is absent. */
 export type Messages = Readonly<Record<string, readonly string[]>>;
 
 const judging = rules.filter(({ name }) =>
-  /^(critical|heavy|sites-are|pods-can|placement|quorum-members|charts-are-known|hetzner|storage|claims|volumes|monthly|unchecked)/.test(
+  /^(critical|heavy|sites-are|pods-can|placement|quorum-members|charts-are-(known|rendered)|hetzner|storage|claims|volumes|monthly|unchecked)/.test(
     name,
   ),
 );
@@ -16,8 +16,9 @@ export async function messagesOn(
   config: Readonly<Record<string, object>> = {},
 ): Promise<Messages> {
   const messages: Record<string, readonly string[]> = {};
+  const program = asOneRun(subjects);
   for (const rule of judging) {
-    const { violations } = await violationsOf(rule, subjects, config[rule.name]);
+    const { violations } = await violationsOf(rule, program, config[rule.name]);
     if (violations.length > 0) messages[rule.name] = violations;
   }
   return messages;

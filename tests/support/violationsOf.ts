@@ -167,6 +167,16 @@ function policyResources(
   return resources;
 }
 
+/** For each list of `asOneRun`, the resources that the pack has collected from it. */
+const runs = new WeakMap<readonly Subject[], unknown>();
+
+/** A copy of a program whose rules share what they have read, as in one preview. So Helm renders a chart once. */
+export function asOneRun(subjects: readonly Subject[]): readonly Subject[] {
+  const program = [...subjects];
+  runs.set(program, undefined);
+  return program;
+}
+
 /**
  * Runs a rule as the policy SDK does. The stack is the first resource. Reading an unknown property ends the
  * rule, and is reported as unchecked instead of as a violation.
@@ -197,7 +207,8 @@ export async function violationsOf(
     common(subject, config, shownProps(subject, "inputs", watch));
   const seen = [{ type: "pulumi:pulumi:Stack", name: "hybrid-test" }, ...subjects];
   const validations = "validateResource" in rule ? [rule.validateResource ?? []].flat() : [];
-  for (const subject of seen) {
+  const isCollected = runs.has(subjects) && runs.get(subjects) === programInputs.resources;
+  for (const subject of isCollected && validations.length === 0 ? [] : seen) {
     const resource = shownAs(subject);
     if ("validateStack" in rule) programInputs.note(resource);
     // At the stack, such a rule would delete the notes of the rules that have run before it.
@@ -205,6 +216,7 @@ export async function violationsOf(
     for (const validate of validations) await run(() => validate(resource, report));
   }
   if ("validateStack" in rule) {
+    if (runs.has(subjects)) runs.set(subjects, programInputs.resources);
     const stack = {
       resources: policyResources(subjects, config, watch),
       stackTags,

@@ -3,9 +3,12 @@ import { isObject, type JsonObject, objectAt, textAt, valueAt } from "../../../c
 import { maskedSecret, unknownValue } from "../../../config/base/pulumi/engineValues";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { mayConnectTo } from "../../../config/base/pulumi/simulatedRun";
-import { fetchChart, localChart } from "../../../config/base/render/fetchChart";
+import { localChart } from "../../../config/base/render/chartSource";
+import { withoutUrlCredentials } from "../../../config/base/render/credentials";
+import { RenderError } from "../../../config/base/render/errors";
+import { fetchChart } from "../../../config/base/render/fetchChart";
 import { hasExternalSchema, renderChart } from "../../../config/base/render/renderChart";
-import { RenderError, type RenderOptions } from "../../../config/base/render/renderer";
+import type { RenderOptions } from "../../../config/base/render/renderer";
 import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
 import type { Plan } from "../guard/plan";
 import { indented, type UpContext } from "./context";
@@ -26,7 +29,7 @@ const parallelCharts = 4;
 const isHidden = (value: unknown): boolean => value === unknownValue || value === maskedSecret;
 
 function reasonOf(error: unknown): string {
-  if (error instanceof RenderError) return error.message;
+  if (error instanceof RenderError) return error.problem;
   throw error;
 }
 
@@ -88,9 +91,10 @@ async function check(context: ChartContext, release: JsonObject): Promise<Findin
     return undefined;
   return withTemporaryFolder("chart", (scratch) => {
     const options = { directory, scratch, timeoutSeconds, run, signal, isAsProvider: true };
-    const fix = `check its version and the connection to ${address}`;
-    return fetchChart({ chart, repository, version }, options).then(
-      (file) => render(context, release, file, options),
+    const fix = `check its version and the connection to ${withoutUrlCredentials(address)}`;
+    const dependencies = release["dependencyUpdate"] === true ? "declared" : undefined;
+    return fetchChart({ chart, repository, version, dependencies }, options).then(
+      ({ file }) => render(context, release, file, options),
       (error: unknown) => ({
         text: `cannot be downloaded: ${reasonOf(error)}. Fix: ${fix}`,
         isCertain: true,
@@ -115,7 +119,8 @@ export async function checkCharts(context: ChartContext, plan: Plan): Promise<re
   const findings: Finding[] = [];
   await progress.phase("rendering the charts", () =>
     inParallel(releases, parallelCharts, async (release, index) => {
-      const name = `${textAt(release, "chart")} ${textAt(release, "version")}`.trim();
+      const chart = withoutUrlCredentials(textAt(release, "chart"));
+      const name = `${chart} ${textAt(release, "version")}`.trim();
       progress.status(`${index + 1} of ${releases.length}, ${name}`);
       const finding = await check(context, release);
       if (finding) findings.push({ ...finding, text: `chart ${name}: ${finding.text}` });

@@ -1,103 +1,165 @@
-import { hash, randomUUID } from "node:crypto";
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync } from "node:fs";
-import { readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
+// @lazyImports
+import { hash } from "node:crypto";
+import { mkdtempSync, readdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { gunzipSync } from "node:zlib";
-import { isExactVersion } from "../../../catalog/chartVersion";
-import { cacheDirectory } from "../cacheDirectory";
+import { cachedArchive, dropFromCache, keepInCache } from "./chartCache";
+import { type ChartSource, localChart, type PublishedChart } from "./chartSource";
+import { withDependencies } from "./dependencies";
 import { forbiddenDownload, isLoopback } from "./downloads";
-import { RenderError, type RenderOptions, RenderTimeout, runRenderer } from "./renderer";
+import { RenderError, RenderFailure } from "./errors";
+import { findInRegistry } from "./registry";
+import { type RenderOptions, runRenderer } from "./renderer";
+import { findInIndex } from "./repositoryIndex";
+import { Transfers } from "./transfers";
 
-export interface ChartSource {
-  /** A folder, an archive, the name of a chart in `repository`, or a URL such as `oci://…`. */
-  readonly chart: string;
-  readonly repository?: string | undefined;
-  /** Default: the newest. */
-  readonly version?: string | undefined;
-  /** Whether the OCI registry has no TLS. */
-  readonly plainHttp?: boolean | undefined;
+export interface FetchOptions extends RenderOptions {
+  /** Shared by the charts of one run. */
+  readonly transfers?: Transfers;
+  /**
+   * When a cached chart is used without the repository's digest: `never` (the default), `always`, or `offline`, which
+   * is when the repository fails.
+   */
+  readonly trustsCache?: "never" | "offline" | "always";
 }
 
-/** The path of a chart that needs no download. */
-export function localChart(
-  { chart, repository }: ChartSource,
-  directory: string,
-): string | undefined {
-  const file = path.resolve(directory, chart);
-  return !repository && existsSync(file) ? file : undefined;
+export interface FetchedChart {
+  /** The path of its folder or archive. */
+  readonly file: string;
+  /** Why the provider can get another chart. */
+  readonly doubt?: string | undefined;
 }
 
-/** Undefined for a source that can mean another chart tomorrow. */
-function cacheEntry({ chart, repository = "", version }: ChartSource): string | undefined {
-  if (!isExactVersion(version)) return undefined;
-  const key = hash("sha256", JSON.stringify([repository.replace(/\/+$/, ""), chart, version]));
-  return path.join(cacheDirectory(process.env), "charts", `${key}.tgz`);
+type Download = FetchOptions & { readonly transfers: Transfers };
+
+const isOci = (url: string): boolean => url.startsWith("oci://");
+
+/** A registry has no index: the name of a chart is a part of its URL. */
+function withWholeUrl(source: ChartSource): ChartSource {
+  const { chart, repository = "" } = source;
+  if (!isOci(repository)) return source;
+  return { ...source, chart: `${repository.replace(/\/+$/, "")}/${chart}`, repository: "" };
 }
 
-/** Helm saves whatever a server answers, also a part of an archive or the login page of a proxy. */
-function isArchive(file: string): boolean {
-  try {
-    return gunzipSync(readFileSync(file)).length > 0;
-  } catch {
-    return false;
-  }
-}
-
-/** Another run sees the entry only when it is complete. A cache that is not writable only costs time. */
-function keep(archive: string, entry: string): void {
-  const unfinished = `${entry}.${randomUUID()}`;
-  try {
-    mkdirSync(path.dirname(entry), { recursive: true });
-    copyFileSync(archive, unfinished);
-    renameSync(unfinished, entry);
-  } catch {
-    if (existsSync(unfinished)) rmSync(unfinished);
-  }
-}
-
-async function pull(source: ChartSource, options: RenderOptions): Promise<string> {
+async function pullAsProvider(source: ChartSource, options: RenderOptions): Promise<string> {
   const { chart, repository = "", version = "" } = source;
   const folder = mkdtempSync(path.join(options.scratch, "chart-"));
-  const isPlain = source.plainHttp === true || (chart.startsWith("oci:") && isLoopback(chart));
+  const isPlain = source.plainHttp === true || (isOci(chart) && isLoopback(chart));
   const flags = [`--repo=${repository}`, `--version=${version}`, `--destination=${folder}`];
   await runRenderer("helm", ["pull", ...flags, `--plain-http=${isPlain}`, "--", chart], options);
   return path.join(folder, readdirSync(folder)[0] ?? "");
 }
 
-/** Waits only once for a server, however many charts it has. */
-async function pullUnlessSilent(
-  source: ChartSource,
-  host: string,
+/** Writes an archive to a file. @returns Helm's reason too, if it cannot load that file */
+async function load(
+  archive: Buffer,
   options: RenderOptions,
-): Promise<string> {
-  const earlier = options.silentHosts?.get(host);
-  if (earlier !== undefined) throw earlier;
+): Promise<{ readonly file: string; readonly defect?: string }> {
+  const file = path.join(mkdtempSync(path.join(options.scratch, "chart-")), "chart.tgz");
+  writeFileSync(file, archive);
   try {
-    return await pull(source, options);
+    await runRenderer("helm", ["show", "chart", "--", file], options);
+    return { file };
   } catch (error) {
-    if (error instanceof RenderTimeout) options.silentHosts?.set(host, error);
-    throw error;
+    if (!(error instanceof RenderError) || error instanceof RenderFailure) throw error;
+    return { file, defect: error.problem.replaceAll(file, "chart.tgz") };
+  }
+}
+
+/** @param digest that the entry must have */
+async function fromCache(
+  source: ChartSource,
+  options: RenderOptions,
+  digest?: string,
+): Promise<string | undefined> {
+  const archive = cachedArchive(source);
+  if (archive === undefined) return undefined;
+  const isOutdated = digest !== undefined && hash("sha256", archive) !== digest;
+  const loaded = isOutdated ? undefined : await load(archive, options);
+  if (loaded !== undefined && loaded.defect === undefined) return loaded.file;
+  dropFromCache(source);
+  return undefined;
+}
+
+async function findPublished(source: ChartSource, options: Download): Promise<PublishedChart> {
+  const { chart, repository } = source;
+  const { transfers } = options;
+  if (isOci(chart)) return findInRegistry(source, transfers, options);
+  if (!repository) return { url: new URL(chart) };
+  const entry = await findInIndex(source, transfers, options);
+  const { url, version } = entry;
+  // An index can point to a registry.
+  return isOci(url.href) ? findInRegistry({ chart: url.href, version }, transfers, options) : entry;
+}
+
+/** The cached chart if it has the published digest, or else the published one. */
+async function currentChart(source: ChartSource, options: Download): Promise<string> {
+  const { transfers } = options;
+  const { url, digest, authorization } = await findPublished(source, options);
+  const cached = digest === undefined ? undefined : await fromCache(source, options, digest);
+  if (cached !== undefined) return cached;
+  const accept = "application/gzip,application/octet-stream";
+  return transfers.retried("the chart", url, async () => {
+    const archive = await transfers.get(url, { accept, ...(authorization && { authorization }) });
+    const { file, defect } = await load(archive, options);
+    // Like Helm, this accepts a chart whose digest in the index is wrong.
+    if (defect === undefined) {
+      keepInCache(source, archive);
+      return file;
+    }
+    if (hash("sha256", archive) !== digest) throw new Error(`Helm cannot load it (${defect})`);
+    const problem = `Helm cannot load the chart that ${url.host} publishes (${defect})`;
+    throw new RenderFailure(problem, "use another version of the chart");
+  });
+}
+
+async function remoteChart(source: ChartSource, options: Download): Promise<FetchedChart> {
+  const { chart, repository = "" } = source;
+  const address = repository || chart;
+  if (options.isAsProvider) return { file: await pullAsProvider(source, options) };
+  if (!address.includes("://") || !URL.canParse(address))
+    throw new RenderError(`${JSON.stringify(address.split("?")[0])} is neither a file nor a URL`);
+  const forbidden = forbiddenDownload(address);
+  if (forbidden !== undefined || options.trustsCache === "always") {
+    const file = await fromCache(source, options);
+    if (file !== undefined) return { file };
+    if (forbidden !== undefined) throw new RenderError(forbidden);
+  }
+  try {
+    return { file: await currentChart(source, options) };
+  } catch (error) {
+    if (!(error instanceof RenderFailure) || options.trustsCache !== "offline") throw error;
+    const file = await fromCache(source, options);
+    if (file === undefined) throw error;
+    return {
+      file,
+      doubt: `its cached chart is not compared with the repository (${error.problem})`,
+    };
   }
 }
 
 /**
- * @returns the path of the chart's folder or archive
+ * The chart that the provider would install, with its dependencies.
+ *
  * @throws RenderError or MissingProgramError
  */
-export async function fetchChart(source: ChartSource, options: RenderOptions): Promise<string> {
+export async function fetchChart(
+  source: ChartSource,
+  options: FetchOptions,
+): Promise<FetchedChart> {
+  const { transfers = new Transfers() } = options;
+  const download = (written: ChartSource): Promise<FetchedChart> => {
+    const remote = withWholeUrl(written);
+    const key = ["chart", remote.repository ?? "", remote.chart, remote.version ?? ""];
+    return transfers.once(key, () => remoteChart(remote, { ...options, transfers }));
+  };
   const local = localChart(source, options.directory);
-  if (local !== undefined) return local;
-  if (options.isAsProvider) return pull(source, options);
-  const { chart, repository = "" } = source;
-  const address = repository || chart;
-  if (!URL.canParse(address))
-    throw new RenderError(`${JSON.stringify(address)} is neither a file nor a URL`);
-  const entry = cacheEntry(source);
-  if (entry !== undefined && isArchive(entry)) return entry;
-  const forbidden = forbiddenDownload(address);
-  if (forbidden !== undefined) throw new RenderError(forbidden);
-  const archive = await pullUnlessSilent(source, new URL(address).host, options);
-  if (!isArchive(archive)) throw new RenderError("its download is no archive");
-  if (entry !== undefined) keep(archive, entry);
-  return archive;
+  if (local === undefined) return download(source);
+  let doubt: string | undefined;
+  const downloadDependency = async (dependency: ChartSource): Promise<string> => {
+    const fetched = await download(dependency);
+    doubt ??= fetched.doubt;
+    return fetched.file;
+  };
+  const file = await withDependencies(local, source, downloadDependency, options);
+  return { file, doubt };
 }

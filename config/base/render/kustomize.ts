@@ -1,8 +1,9 @@
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import path from "node:path";
 import { elementReaders, textOrEmpty } from "../values";
+import { RenderError, RenderFailure } from "./errors";
 import { type Manifest, manifestsIn } from "./manifests";
-import { RenderError, type RenderOptions, runRenderer } from "./renderer";
+import { type RenderOptions, runRenderer } from "./renderer";
 
 const fileNames = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 
@@ -43,8 +44,12 @@ function requireLocal(directory: string, visited: Set<string>): void {
   }
 }
 
-/** A URL can contain a token. */
+/** A remote base needs no scheme, and can contain a token. */
 const shown = (entry: string): string => JSON.stringify(entry.replace(/[^/]*@/, "").split("?")[0]);
+
+/** An error of Kustomize can end with a whole Secret, patch, generator or line of a file, in brackets or backticks. */
+const withoutContent = (error: string): string =>
+  error.replace(/(&?\{|\[|`|(?<=patch:? )").*/, "…");
 
 /** A patch can be a URL too. Nothing listens on the discard port. */
 const withoutNetwork = {
@@ -65,5 +70,10 @@ export async function renderDirectory(written: string, options: RenderOptions): 
   if (!existsSync(directory)) throw new RenderError(`${shown(written)} is remote or missing`);
   requireLocal(directory, new Set());
   const args = ["kustomize", "--load-restrictor=LoadRestrictionsNone", directory];
-  return await runRenderer("kubectl", args, options, { variables: withoutNetwork });
+  try {
+    return await runRenderer("kubectl", args, options, { variables: withoutNetwork });
+  } catch (error) {
+    if (!(error instanceof RenderError) || error instanceof RenderFailure) throw error;
+    throw new RenderError(withoutContent(error.message));
+  }
 }

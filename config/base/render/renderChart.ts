@@ -1,10 +1,13 @@
+import { mkdtempSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { credentialsIn, credentialsInText } from "./credentials";
 import { type RenderOptions, runRenderer } from "./renderer";
 
 export interface ChartRelease {
   readonly name: string;
   readonly namespace: string;
-  /** Paths of files with values. `values` overrides them. */
-  readonly valueFiles?: readonly string[];
+  /** The texts of files with values. `values` overrides them. */
+  readonly valueTexts?: readonly string[];
   readonly values: unknown;
   readonly kubernetesVersion: string;
   /** What the cluster serves besides Helm's defaults, such as `apps/v1/Deployment`. */
@@ -12,6 +15,8 @@ export interface ChartRelease {
   /** Includes the files of the chart's folder `crds`. */
   readonly hasDefinitions?: boolean;
   readonly skipsSchema?: boolean;
+  /** Sets `.Release.IsUpgrade`. */
+  readonly isUpgrade?: boolean;
 }
 
 /**
@@ -21,8 +26,14 @@ export interface ChartRelease {
 export const hasExternalSchema = (error: string): boolean =>
   error.includes("external schema $ref resolution is not supported");
 
+function writeValues(text: string, scratch: string): string {
+  const file = path.join(mkdtempSync(path.join(scratch, "values-")), "values.yaml");
+  writeFileSync(file, text);
+  return file;
+}
+
 /**
- * Renders a chart without a cluster.
+ * Renders a chart without a cluster. So `lookup` finds no object, as in a first installation.
  *
  * @param chart the path of its folder or archive
  * @returns its YAML documents, with all hooks
@@ -33,7 +44,8 @@ export function renderChart(
   release: ChartRelease,
   options: RenderOptions,
 ): Promise<string> {
-  const { name, namespace, valueFiles = [], apiVersions = [] } = release;
+  const { name, namespace, valueTexts = [], apiVersions = [] } = release;
+  const valueFiles = valueTexts.map((text) => writeValues(text, options.scratch));
   const flags = [
     `--namespace=${namespace}`,
     `--kube-version=${release.kubernetesVersion}`,
@@ -43,7 +55,13 @@ export function renderChart(
     "--values=-",
     ...(release.hasDefinitions ? ["--include-crds"] : []),
     ...(release.skipsSchema ? ["--skip-schema-validation"] : []),
+    ...(release.isUpgrade ? ["--is-upgrade"] : []),
   ];
   const input = JSON.stringify(release.values ?? {});
-  return runRenderer("helm", ["template", ...flags, "--", name, chart], options, { input });
+  const credentials = (): readonly string[] => [
+    ...credentialsIn(release.values),
+    ...valueTexts.flatMap(credentialsInText),
+  ];
+  const args = ["template", ...flags, "--", name, chart];
+  return runRenderer("helm", args, options, { input, credentials });
 }

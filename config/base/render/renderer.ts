@@ -1,11 +1,8 @@
 import path from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { run } from "../processes";
-
-/** Helm or kubectl has refused its input, or has not answered. The message is one line. */
-export class RenderError extends Error {}
-
-export class RenderTimeout extends RenderError {}
+import { RenderError, RenderFailure } from "./errors";
+import { limits, mebibyte } from "./limits";
 
 export interface RenderOptions {
   /** Relative paths start here. */
@@ -19,8 +16,6 @@ export interface RenderOptions {
    * programs get none of the user's settings, plugins, logins or clusters.
    */
   readonly isAsProvider?: boolean;
-  /** Collects the hosts whose download has timed out. They get no further request. */
-  readonly silentHosts?: Map<string, RenderTimeout>;
   readonly run?: typeof run;
   readonly signal?: AbortSignal;
 }
@@ -37,17 +32,33 @@ function isolatedEnvironment(scratch: string): NodeJS.ProcessEnv {
   };
 }
 
-const longestReason = 1_000;
-
-function reasonIn(stderr: string): string {
-  const error = stripVTControlCharacters(stderr.split(/^error: /im).at(-1) ?? "");
+/** Without the values, and in one line. */
+function reasonIn(stderr: string, hidden: readonly string[]): string {
+  let error = stripVTControlCharacters(stderr.split(/^error: /im).at(-1) ?? "");
+  for (const value of hidden.toSorted((first, second) => second.length - first.length)) {
+    const forms = [
+      value,
+      JSON.stringify(value).slice(1, -1),
+      Buffer.from(value).toString("base64"),
+    ];
+    for (const form of forms) error = error.replaceAll(form, "[secret]");
+  }
   const lines = error.split("\n").filter((line) => line !== "" && !line.startsWith("Use --debug"));
   return lines
     .join(" ")
     .replaceAll(/[\p{Cc}\p{Cf}]/gu, " ")
-    .slice(0, longestReason)
     .trim();
 }
+
+interface Invocation {
+  readonly input?: string;
+  readonly variables?: NodeJS.ProcessEnv;
+  /** The credentials that an error could quote. */
+  readonly credentials?: () => readonly string[];
+}
+
+/** A shorter value would also match inside of the error's own words. */
+const shortestCredential = 4;
 
 /**
  * @returns the standard output
@@ -57,18 +68,36 @@ export async function runRenderer(
   program: "helm" | "kubectl",
   args: readonly string[],
   options: RenderOptions,
-  { input = "", variables }: { input?: string; variables?: NodeJS.ProcessEnv } = {},
+  { input = "", variables, credentials }: Invocation = {},
 ): Promise<string> {
   const { directory, scratch, timeoutSeconds, isAsProvider, signal } = options;
   const env = { ...(isAsProvider ? process.env : isolatedEnvironment(scratch)), ...variables };
+  const overflow = new AbortController();
+  let outputLength = 0;
   const { code, stdout, stderr, isTimedOut } = await (options.run ?? run)(program, args, {
     cwd: directory,
     env,
     input,
     timeoutSeconds,
-    ...(signal && { signal }),
+    signal: AbortSignal.any([overflow.signal, ...(signal ? [signal] : [])]),
+    onOutput: (text) => {
+      outputLength += text.length;
+      if (outputLength > limits.fileMiB * mebibyte) overflow.abort();
+    },
   });
+  if (overflow.signal.aborted) {
+    const problem = `${program} prints more than ${limits.fileMiB} MiB`;
+    throw new RenderFailure(problem, "make its objects smaller");
+  }
   if (code === 0) return stdout;
-  if (isTimedOut) throw new RenderTimeout(`no response within ${timeoutSeconds} s`);
-  throw new RenderError(reasonIn(stderr) || `exit code ${code}`);
+  if (isTimedOut) {
+    const problem = `${program} has not ended within ${timeoutSeconds} s`;
+    throw new RenderFailure(problem, "look for a template that loops, or repeat the preview");
+  }
+  if (code > 128) {
+    const problem = `${program} was ended by the signal ${code - 128}`;
+    throw new RenderFailure(problem, "free some memory, and repeat the preview");
+  }
+  const hidden = (credentials?.() ?? []).filter(({ length }) => length >= shortestCredential);
+  throw new RenderError(reasonIn(stderr, hidden) || `exit code ${code}`);
 }

@@ -172,7 +172,7 @@ async function withoutHelm(bench: Bench, mixed: Program, safe: readonly Workload
   await checkVerdict(bench, mixed);
   checkInstalled();
 
-  // Without Helm, `charts-are-known` refuses these too.
+  // Without Helm, `charts-are-rendered` refuses these too.
   prepare(safe);
   setLimits(owner, limitsFor(safe));
   const end = await owner.hybrid(["preview", "--json"]);

@@ -68,6 +68,7 @@ export const unmirrored: Readonly<Record<string, readonly string[]>> = {
     "monthly-cost-is-within-budget",
   ],
   "It reads the sources of the program, its resource options, or the settings of the pack.": [
+    "charts-are-rendered",
     "identities-outlive-the-cluster",
     "secrets-come-from-components",
     "exemptions-are-current",

@@ -1,12 +1,19 @@
 import { unknownValue } from "../../../config/base/pulumi/engineValues";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import type { ChartSource } from "../../../config/base/render/fetchChart";
-import { RenderError } from "../../../config/base/render/renderer";
-import { isRecord, textOrEmpty, valueAt } from "../../../config/base/values";
+import type { ChartSource } from "../../../config/base/render/chartSource";
+import { RenderError } from "../../../config/base/render/errors";
+import { isRecord, textOrEmpty, toStrings, valueAt } from "../../../config/base/values";
 import { withoutGeneratedSuffix } from "../../engine/generatedNames";
 import { isSecret, type RawInputs } from "../../engine/rawInputs";
 import { standIn, textOfAsset } from "./hiddenValues";
 import { locationInputs } from "./sources";
+
+/** One of the renderings that the provider makes in the life of a chart. */
+export interface Operation {
+  readonly isUpgrade: boolean;
+  /** Matches the values of `helm.sh/hook` whose objects it creates. */
+  readonly hooks: RegExp;
+}
 
 /** The arguments of a `Release`, a `helm.v4.Chart` or a `helm.v3.Chart` in one form. */
 export interface ChartRequest {
@@ -17,8 +24,15 @@ export interface ChartRequest {
   readonly valueTexts: readonly string[];
   /** With secrets and unknown values. */
   readonly values: unknown;
-  /** Matches the values of `helm.sh/hook` whose objects Pulumi installs. */
-  readonly installedHooks: RegExp;
+  readonly installation: Operation;
+  /** Only a `Release` has upgrades. */
+  readonly upgrade?: Operation;
+  /** Whether an upgrade keeps values that the program no longer has. */
+  readonly reusesValues: boolean;
+  /** Whether the provider installs the files of the chart's folder `crds`. */
+  readonly hasDefinitions: boolean;
+  /** What a `helm.v3.Chart` states in place of the cluster's version and kinds. */
+  readonly capabilities: { kubernetesVersion?: string; apiVersions?: readonly string[] };
 }
 
 const loginKeys = ["username", "password", "certFile", "keyFile", "caFile"];
@@ -41,7 +55,12 @@ function versionRange(version: string, inputs: RawInputs, options: unknown): str
   return takesPrereleases ? anyPrerelease : "";
 }
 
-function sourceOf(inputs: RawInputs): ChartSource {
+function dependenciesOf(type: string, inputs: RawInputs): ChartSource["dependencies"] {
+  if (inputs["dependencyUpdate"]) return "declared";
+  return type === resourceType.chart ? "locked" : undefined;
+}
+
+function sourceOf(type: string, inputs: RawInputs): ChartSource {
   const { options, chart: chartInput, repository: repositoryInput } = locationInputs(inputs);
   const versionInput = inputs["version"] ?? valueAt(options, "version");
 
@@ -59,22 +78,45 @@ function sourceOf(inputs: RawInputs): ChartSource {
     repository: chart.startsWith("oci://") ? "" : repository,
     version: versionRange(textOrEmpty(versionInput).trim(), inputs, options),
     plainHttp: inputs["plainHttp"] === true,
+    dependencies: dependenciesOf(type, inputs),
   };
 }
 
+/** Helm ignores the case of a hook's name. The provider's search for tests does not. */
 const hooks = {
   none: /^$/,
-  ofDeployment: /install|upgrade/,
+  ofInstallation: /(pre|post)-install/i,
+  ofUpgrade: /(pre|post)-upgrade/i,
   allButTests: /^(?!.*test)/,
   all: /./,
 };
 
-function installedHooks(type: string, inputs: RawInputs): RegExp {
-  if (type === resourceType.release)
-    return inputs["disableWebhooks"] ? hooks.none : hooks.ofDeployment;
-  if (type === resourceType.chart) return hooks.none;
-  // A `helm.v3.Chart` creates its hooks as ordinary objects.
-  return inputs["includeTestHookResources"] ? hooks.all : hooks.allButTests;
+function operationsOf(
+  type: string,
+  inputs: RawInputs,
+): Pick<ChartRequest, "installation" | "upgrade"> {
+  if (type === resourceType.chart) return { installation: { isUpgrade: false, hooks: hooks.none } };
+  if (type === resourceType.chartV3) {
+    // It creates its hooks as ordinary objects.
+    const created = inputs["includeTestHookResources"] ? hooks.all : hooks.allButTests;
+    return { installation: { isUpgrade: false, hooks: created } };
+  }
+  // Despite their names, each of these inputs switches all hooks of one operation off.
+  const unless = (key: string, own: RegExp): RegExp => (inputs[key] === true ? hooks.none : own);
+  return {
+    installation: { isUpgrade: false, hooks: unless("disableWebhooks", hooks.ofInstallation) },
+    upgrade: { isUpgrade: true, hooks: unless("disableCRDHooks", hooks.ofUpgrade) },
+  };
+}
+
+function capabilitiesOf({ kubeVersion, apiVersions }: RawInputs): ChartRequest["capabilities"] {
+  if ([kubeVersion, apiVersions].flat().some(isHidden))
+    throw new RenderError("its kubeVersion or apiVersions is secret or unknown");
+  const [version, kinds] = [textOrEmpty(kubeVersion), toStrings(apiVersions)];
+  return {
+    ...(version !== "" && { kubernetesVersion: version }),
+    ...(kinds.length > 0 && { apiVersions: kinds }),
+  };
 }
 
 const nameOrStandIn = (input: unknown): string => (isHidden(input) ? standIn : textOrEmpty(input));
@@ -86,7 +128,7 @@ export function chartRequestOf(type: string, pulumiName: string, inputs: RawInpu
   const files = inputs["valueYamlFiles"] ?? [];
   if (!Array.isArray(files)) throw new RenderError("valueYamlFiles is secret or unknown");
   return {
-    source: sourceOf(inputs),
+    source: sourceOf(type, inputs),
     // A generated name differs in each preview.
     name: withoutGeneratedSuffix(nameOrStandIn(inputs["name"]), pulumiName) || pulumiName,
     namespace: nameOrStandIn(inputs["namespace"]) || "default",
@@ -94,6 +136,9 @@ export function chartRequestOf(type: string, pulumiName: string, inputs: RawInpu
       textOfAsset(isRecord(file) ? file : {}, `valueYamlFiles.${index}`),
     ),
     values: inputs["values"],
-    installedHooks: installedHooks(type, inputs),
+    ...operationsOf(type, inputs),
+    reusesValues: Boolean(inputs["reuseValues"]) && inputs["resetValues"] !== true,
+    hasDefinitions: inputs["skipCrds"] !== true && inputs["skipCRDRendering"] !== true,
+    capabilities: capabilitiesOf(inputs),
   };
 }

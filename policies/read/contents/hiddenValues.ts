@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { unknownValue } from "../../../config/base/pulumi/engineValues";
-import { RenderError } from "../../../config/base/render/renderer";
+import { RenderError } from "../../../config/base/render/errors";
 import { projectDirectory } from "../../../config/base/root";
 import { isRecord } from "../../../config/base/values";
 import { decodeText } from "../../../config/file/yamlText";

@@ -1,4 +1,5 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
+import type { FixableError } from "../../../config/base/fixableError";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 
 /** What the pack knows of the objects of a chart, a Kustomize directory or YAML that no provider has registered. */
@@ -9,6 +10,10 @@ export interface Inside {
   readonly isRendered: boolean;
   /** Why the cluster can get other objects. */
   readonly doubt?: string | undefined;
+  /** The accident that hides its objects. It fails the preview. */
+  readonly failure?: Pick<FixableError, "problem" | "fix"> | undefined;
+  /** The API versions and kinds that its CustomResourceDefinitions add to the cluster. */
+  readonly definedKinds?: readonly string[] | undefined;
 }
 
 /** Undefined for a resource as it has registered. */

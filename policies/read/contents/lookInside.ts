@@ -1,22 +1,24 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { fixOfError, problemOfError } from "../../../config/base/fixableError";
+import { problemOfError } from "../../../config/base/fixableError";
 import { messageOf } from "../../../config/base/messageOf";
 import { MissingProgramError } from "../../../config/base/processes";
 import { unknownValue } from "../../../config/base/pulumi/engineValues";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { reportFact } from "../../../config/base/pulumi/runFacts";
+import { kindsDefinedBy } from "../../../config/base/render/definedKinds";
+import { RenderError, RenderFailure } from "../../../config/base/render/errors";
 import { renderDirectory } from "../../../config/base/render/kustomize";
-import { RenderError } from "../../../config/base/render/renderer";
+import { requireFewObjects } from "../../../config/base/render/manifests";
 import { isRecord, textOrEmpty } from "../../../config/base/values";
 import { shownResource } from "../../engine/namedResource";
 import { isSecret, type RawInputs, revealed, withInputs } from "../../engine/rawInputs";
 import { known } from "../../engine/unknown";
 import { releaseOf } from "../releases";
-import { bundledObjects } from "../yamlBundles";
+import { bundledObjects, failureOf } from "../yamlBundles";
 import { type ChartContext, chartObjects } from "./chartObjects";
 import { chartRequestOf } from "./chartRequest";
 import type { Inside } from "./inside";
-import { inNamespace, judgedObjects, type Rendering } from "./rendering";
+import { inNamespace, judgedObjects, kindsDefinedIn, type Rendering } from "./rendering";
 import { hasTransformations, isDescribed } from "./sources";
 
 /** A chart, a Kustomize directory or a component of `yaml.v2`, with its arguments. */
@@ -30,7 +32,8 @@ async function directoryObjects(inputs: RawInputs, context: ChartContext): Promi
   if (directory === unknownValue || isSecret(directory))
     throw new RenderError("its directory is secret or unknown");
   const text = await renderDirectory(textOrEmpty(directory), context);
-  return { objects: judgedObjects(text, textOrEmpty(revealed(namespace)) || "default") };
+  const objects = judgedObjects(text, textOrEmpty(revealed(namespace)) || "default");
+  return { objects, definedKinds: kindsDefinedIn(text) };
 }
 
 /** A file that cannot be read hides no other. */
@@ -45,13 +48,16 @@ function yamlObjects({ resource, inputs }: Source): Rendering {
         try {
           return [readObject()];
         } catch (error) {
+          if (failureOf(error) !== undefined) throw error;
           doubts.push(messageOf(error));
           return [];
         }
       });
     });
   const objects = [...Object.entries({ file, files, yaml }).flatMap(ofInput), ...[objs].flat()];
+  requireFewObjects(objects.length);
   return {
+    definedKinds: objects.flatMap(kindsDefinedBy),
     objects: objects.map((object) => (isRecord(object) ? inNamespace(object, "default") : object)),
     doubt: doubts[0],
   };
@@ -65,11 +71,13 @@ function render(source: Source, context: ChartContext): Promise<Rendering> | Ren
   return chartObjects(chartRequestOf(resource.type, resource.name, inputs), context);
 }
 
-function reasonOf(error: unknown): string {
-  const command = fixOfError(error);
-  return command === undefined
-    ? problemOfError(error)
-    : `${problemOfError(error)}; run \`${command}\``;
+/** Each error is an accident, except for a known reason why the pack can never render the source. */
+function accidentIn(error: unknown): Inside["failure"] {
+  if (error instanceof RenderFailure) return error;
+  if (error instanceof RenderError) return undefined;
+  if (error instanceof MissingProgramError)
+    return { problem: error.problem, fix: `run \`${error.fix}\`` };
+  return failureOf(error) ?? new RenderFailure(messageOf(error));
 }
 
 /** The resource with its objects in place of its arguments, or with the reason why they are unknown. */
@@ -87,11 +95,13 @@ export async function lookInside(
   const isChangedAfterHelm = hasTransformations(inputs) || Boolean(inputs["postRenderer"]);
   if (isDescribed(byValues) && !isChangedAfterHelm) return byValues;
   try {
-    const { objects, doubt } = await render(source, context);
-    return withInside({ isRendered: true, doubt }, { objs: objects });
+    const { objects, ...rest } = await render(source, context);
+    return withInside({ isRendered: true, ...rest }, { objs: objects });
   } catch (error) {
     if (error instanceof MissingProgramError) reportFact({ missingProgram: error.program });
-    // No chart and no file may end the preview.
-    return withInside({ isRendered: false, doubt: `it is not rendered (${reasonOf(error)})` });
+    // Not thrown: the other rules still give their verdict, and a repair goes on.
+    const failure = accidentIn(error);
+    const doubt = `it is not rendered (${failure?.problem ?? problemOfError(error)})`;
+    return withInside({ isRendered: false, doubt, failure });
   }
 }

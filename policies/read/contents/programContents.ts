@@ -3,23 +3,31 @@ import type { PolicyResource, ResourceValidationArgs } from "@pulumi/policy";
 import { apiVersionsWith } from "../../../catalog/apiVersions";
 import { defaultVersions } from "../../../catalog/images";
 import { inParallel } from "../../../config/base/inParallel";
+import { goesOnAfterFindings } from "../../../config/base/pulumi/repairRun";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { isSimulated } from "../../../config/base/pulumi/simulatedRun";
+import { kindsDefinedBy } from "../../../config/base/render/definedKinds";
+import type { FetchOptions } from "../../../config/base/render/fetchChart";
+import { Transfers } from "../../../config/base/render/transfers";
 import { projectDirectory } from "../../../config/base/root";
 import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
 import { textOrEmpty, valueAt } from "../../../config/base/values";
+import { currentStack } from "../../engine/currentStack";
 import { shownResource } from "../../engine/namedResource";
 import { type RawInputs, rawInputsOf, withInputs } from "../../engine/rawInputs";
 import { assumedValues } from "../../engine/uncheckedValues";
 import { known } from "../../engine/unknown";
 import { type WithHelmReleases, withHelmReleases } from "../flux/helmReleases";
+import { objectsOf } from "../kubernetesObjects";
 import { releaseOf } from "../releases";
 import { type Assumption, assumptionsOf, withAssumptions } from "./assumedNames";
+import { insideOf } from "./inside";
 import { lookInside, type Source } from "./lookInside";
 import { sourceArguments } from "./sources";
 
 type Inputs = readonly ResourceValidationArgs[];
 
-/** For each rendering. A slow machine must not change the verdict. */
+/** For each rendering. It ends a template that loops. */
 const timeoutSeconds = 120;
 const parallelSources = 8;
 
@@ -28,26 +36,54 @@ export interface Contents extends WithHelmReleases {
   readonly assumptions: ReadonlyMap<string, readonly string[]>;
 }
 
+function kindsDefinedByResource(resource: ResourceValidationArgs): readonly string[] {
+  const definitions = known(() => objectsOf(resource, ["CustomResourceDefinition"]))?.value ?? [];
+  return definitions.flatMap(({ object }) => known(() => kindsDefinedBy(object))?.value ?? []);
+}
+
 function clusterOf(inputs: Inputs): { kubernetesVersion: string; apiVersions: readonly string[] } {
   const cluster = inputs.find(({ type }) => type === resourceType.hybridCluster);
   const version = known(() => valueAt(cluster?.props, "cluster", "kubernetesVersion"))?.value;
   const charts = inputs.flatMap((resource) => known(() => releaseOf(resource))?.value ?? []);
   return {
     kubernetesVersion: textOrEmpty(version) || defaultVersions.kubernetes,
-    apiVersions: apiVersionsWith(new Set(charts.map(({ chartName }) => chartName))),
+    apiVersions: [
+      ...apiVersionsWith(new Set(charts.map(({ chartName }) => chartName))),
+      ...inputs.flatMap(kindsDefinedByResource),
+    ],
   };
 }
 
+function trustInCache(): NonNullable<FetchOptions["trustsCache"]> {
+  // The preview of an update has compared the charts, and a repair must not wait for a repository.
+  if (currentStack().isUpdate === true || goesOnAfterFindings()) return "always";
+  return isSimulated() ? "offline" : "never";
+}
+
 const lookInsideAll = (sources: readonly Source[], inputs: Inputs): Promise<Inputs> =>
-  withTemporaryFolder("render", (scratch) => {
-    const options = {
+  withTemporaryFolder("render", async (scratch) => {
+    const context = {
+      ...clusterOf(inputs),
       directory: projectDirectory(),
       scratch,
       timeoutSeconds,
-      silentHosts: new Map(),
+      transfers: new Transfers(),
+      trustsCache: trustInCache(),
     };
-    const context = { ...options, ...clusterOf(inputs), downloads: new Map() };
-    return inParallel(sources, parallelSources, (source) => lookInside(source, context));
+    const opened = await inParallel(sources, parallelSources, (source) =>
+      lookInside(source, context),
+    );
+    const definedKinds = opened.flatMap((resource) => insideOf(resource)?.definedKinds ?? []);
+    if (definedKinds.every((kind) => context.apiVersions.includes(kind))) return opened;
+
+    // A chart can ask for a kind that its own CRDs or those of another source define.
+    const apiVersions = [...new Set([...context.apiVersions, ...definedKinds])];
+    return inParallel(sources, parallelSources, async (source, index) => {
+      const first = opened[index];
+      const isFinal =
+        first && (!source.resource.type.includes(":helm") || insideOf(first)?.failure);
+      return isFinal ? first : lookInside(source, { ...context, apiVersions });
+    });
   });
 
 const shownAssumption = ({ path, target, name }: Assumption): string =>

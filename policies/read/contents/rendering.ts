@@ -1,10 +1,10 @@
-import { type Manifest, manifestsIn } from "../../../config/base/render/manifests";
+import { kindsDefinedBy, withoutSchemas } from "../../../config/base/render/definedKinds";
+import { limitedManifests, type Manifest } from "../../../config/base/render/manifests";
 import { isRecord, textOrEmpty } from "../../../config/base/values";
+import type { Inside } from "./inside";
 
-export interface Rendering {
+export interface Rendering extends Pick<Inside, "doubt" | "definedKinds"> {
   readonly objects: readonly unknown[];
-  /** Why the cluster can get other objects. */
-  readonly doubt?: string | undefined;
 }
 
 /** No rule on placement or volumes reads these, and they can have megabytes. */
@@ -34,12 +34,25 @@ const documentSeparator = /^---[ \t]*\r?$/m;
 /** A separator with a comment behind it leaves several documents in one text, and any of them may count. */
 const mayBeJudged = (text: string): boolean => /^---/m.test(text) || !unread.test(text);
 
-/** The objects in the output of Helm or Kustomize that can decide on placement or volumes. */
+/**
+ * The objects in the output of Helm or Kustomize that can decide on placement or volumes.
+ *
+ * @throws RenderFailure
+ */
 export function judgedObjects(text: string, namespace: string): readonly Manifest[] {
   const needsValues = helmRelease.test(text);
-  return text
+  const documents = text
     .split(documentSeparator)
-    .filter((document) => mayBeJudged(document) || (needsValues && ofValues.test(document)))
-    .flatMap(manifestsIn)
-    .map((object) => inNamespace(object, namespace));
+    .filter((document) => mayBeJudged(document) || (needsValues && ofValues.test(document)));
+  return limitedManifests(documents).map((object) => inNamespace(object, namespace));
 }
+
+const definitionKind = /\bkind"?: *["']?CustomResourceDefinition\b/;
+
+/** What the CustomResourceDefinitions in the output of Helm or Kustomize serve. */
+export const kindsDefinedIn = (text: string): readonly string[] =>
+  text
+    .split(documentSeparator)
+    .filter((document) => definitionKind.test(document))
+    .flatMap(withoutSchemas)
+    .flatMap(kindsDefinedBy);

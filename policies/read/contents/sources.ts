@@ -1,6 +1,6 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { localChart } from "../../../config/base/render/fetchChart";
+import { localChart } from "../../../config/base/render/chartSource";
 import { projectDirectory } from "../../../config/base/root";
 import { textOrEmpty, valueAt } from "../../../config/base/values";
 import { oncePerResource } from "../../engine/oncePerResource";

@@ -26,6 +26,11 @@ export const podFaults: Readonly<Record<string, Mutation>> = {
     added(release("wordpress")),
     property(releases, ["chart"], "oci://registry.example.org/somebody/elses-chart"),
   ),
+  "charts-are-rendered": added({
+    type: "kubernetes:yaml:ConfigGroup",
+    name: "endless",
+    inputs: { yaml: "items: &items [*items]" },
+  }),
   "charts-are-pinned": all(
     ...["latest", "1.x", "^1.2.3", "", absent].map((version) =>
       property(releases, ["version"], version),
