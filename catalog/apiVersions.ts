@@ -58,7 +58,7 @@ export const kindsOfCharts: Readonly<Record<string, KindsByVersion>> = {
   },
   "cloudnative-pg": {
     "postgresql.cnpg.io/v1":
-      "Backup Cluster ClusterImageCatalog Database ImageCatalog Pooler Publication ScheduledBackup Subscription",
+      "Backup Cluster ClusterImageCatalog Database DatabaseRole ImageCatalog Pooler Publication ScheduledBackup Subscription",
   },
   "plugin-barman-cloud": { "barmancloud.cnpg.io/v1": "ObjectStore" },
   "prometheus-operator-crds": {

@@ -10,7 +10,7 @@ import { create } from "tar";
 import { stringify } from "yaml";
 import { upgradeVariable } from "../../config/base/pulumi/repairRun";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
-import { simulatedVariable } from "../../config/base/pulumi/simulatedRun";
+import { offlinePreviewVariable } from "../../config/base/pulumi/simulatedRun";
 import { downloadsVariable } from "../../config/base/render/downloads";
 import { toolDirectory } from "../../simulation/installation";
 import { registryContent, sendContent } from "../../tests/support/chartRegistry";
@@ -215,7 +215,7 @@ describe("the cache", () => {
     answerWith(503, "");
     expect((await foundIn(ofRepository())).failures).toHaveLength(1);
 
-    process.env[simulatedVariable] = "true";
+    process.env[offlinePreviewVariable] = "true";
     const doubts = [expect.stringContaining("cached chart is not compared")];
     expect(await foundIn(ofRepository())).toEqual({ ...exactly("data 10Gi"), doubts });
 

@@ -396,7 +396,7 @@ it.each(Object.entries(kindsOfCharts).filter(([chart]) => chart !== "gateway-api
       release: "a",
       fullname: "a",
       namespace: "a",
-      values: { crds: { enabled: true } },
+      values: { crds: { enabled: true }, policy: "sync" },
     };
     const served = [...definitions, ...(objects?.(context) ?? [])].flatMap((definition) =>
       objectsAt(definition, "spec", "versions").map((version) =>

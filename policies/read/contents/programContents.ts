@@ -5,7 +5,7 @@ import { defaultVersions } from "../../../catalog/images";
 import { inParallel } from "../../../config/base/inParallel";
 import { goesOnAfterFindings } from "../../../config/base/pulumi/repairRun";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { isSimulated } from "../../../config/base/pulumi/simulatedRun";
+import { isOfflinePreview } from "../../../config/base/pulumi/simulatedRun";
 import { kindsDefinedBy } from "../../../config/base/render/definedKinds";
 import type { FetchOptions } from "../../../config/base/render/fetchChart";
 import { Transfers } from "../../../config/base/render/transfers";
@@ -57,7 +57,7 @@ function clusterOf(inputs: Inputs): { kubernetesVersion: string; apiVersions: re
 function trustInCache(): NonNullable<FetchOptions["trustsCache"]> {
   // The preview of an update has compared the charts, and a repair must not wait for a repository.
   if (currentStack().isUpdate === true || goesOnAfterFindings()) return "always";
-  return isSimulated() ? "offline" : "never";
+  return isOfflinePreview() ? "offline" : "never";
 }
 
 const lookInsideAll = (sources: readonly Source[], inputs: Inputs): Promise<Inputs> =>
