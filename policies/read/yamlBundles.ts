@@ -14,9 +14,11 @@ import { insideOf } from "./contents/inside";
 const bundleType = /^kubernetes:yaml(?:\/v2)?:Config(?:File|Group)$/;
 
 /** A reader that throws the error for something unchecked. */
-const unreadable = (statement: string, cause?: unknown) => (): never => {
-  throw Object.assign(unchecked([statement]), { cause });
-};
+const unreadable =
+  (statement: string, cause: unknown): (() => never) =>
+  (): never => {
+    throw Object.assign(unchecked([statement]), { cause });
+  };
 
 /** The limit that has made a reader of `bundledObjects` throw this error, if any. */
 export const failureOf = (error: unknown): RenderFailure | undefined =>
