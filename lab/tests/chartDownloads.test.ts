@@ -165,6 +165,29 @@ it("reads an index once for all charts of a repository", async () => {
   expect(requests.filter((url) => url === "/index.yaml")).toHaveLength(1);
 });
 
+it("treats the chart of a HelmRelease alike, and reads no index again for it", async () => {
+  const metadata = { name: "notes", namespace: "default" };
+  const sourceRef = { kind: "HelmRepository", name: "notes" };
+  const flux = (version: string): readonly Subject[] => [
+    {
+      type: "kubernetes:source.toolkit.fluxcd.io/v1:HelmRepository",
+      name: "notes",
+      inputs: { metadata, spec: { url: `http://${host}` } },
+    },
+    {
+      type: "kubernetes:helm.toolkit.fluxcd.io/v2:HelmRelease",
+      name: "notes",
+      inputs: { metadata, spec: { chart: { spec: { chart: "notes", version, sourceRef } } } },
+    },
+  ];
+
+  expect((await foundIn(ofRepository(), ...flux("1.0.0"))).claims).toHaveLength(2);
+  expect(requests).toEqual(["/index.yaml", "/notes-1.0.0.tgz"]);
+  expect((await foundIn(...flux("2.0.0"))).failures).toEqual([
+    expect.stringMatching(/^HelmRelease 'default\/notes': .*lacks the chart notes 2.0.0/),
+  ]);
+});
+
 it("gets the token of a registry, and keeps it from the host of its blobs", async () => {
   const storage = createServer(({ url = "", headers }, response) => {
     sendContent(response, headers.authorization ? undefined : contentAt(url));

@@ -149,7 +149,8 @@ export async function fetchChart(
   const { transfers = new Transfers() } = options;
   const download = (written: ChartSource): Promise<FetchedChart> => {
     const remote = withWholeUrl(written);
-    const key = ["chart", remote.repository ?? "", remote.chart, remote.version ?? ""];
+    // The file lasts only as long as its folder.
+    const key = [options.scratch, remote.repository ?? "", remote.chart, remote.version ?? ""];
     return transfers.once(key, () => remoteChart(remote, { ...options, transfers }));
   };
   const local = localChart(source, options.directory);

@@ -21,6 +21,7 @@ import { type WithHelmReleases, withHelmReleases } from "../flux/helmReleases";
 import { objectsOf } from "../kubernetesObjects";
 import { releaseOf } from "../releases";
 import { type Assumption, assumptionsOf, withAssumptions } from "./assumedNames";
+import type { ChartContext } from "./chartObjects";
 import { insideOf } from "./inside";
 import { lookInside, type Source } from "./lookInside";
 import { sourceArguments } from "./sources";
@@ -60,29 +61,44 @@ function trustInCache(): NonNullable<FetchOptions["trustsCache"]> {
   return isOfflinePreview() ? "offline" : "never";
 }
 
-const lookInsideAll = (sources: readonly Source[], inputs: Inputs): Promise<Inputs> =>
+/** What the renderings of one program share. Those of HelmReleases follow the others. */
+interface Shared {
+  transfers?: Transfers;
+  /** What the CRDs in the sources so far serve. */
+  readonly definedKinds: Set<string>;
+}
+
+const lookInsideAll = (
+  sources: readonly Source[],
+  inputs: Inputs,
+  shared: Shared,
+): Promise<Inputs> =>
   withTemporaryFolder("render", async (scratch) => {
-    const context = {
-      ...clusterOf(inputs),
-      directory: projectDirectory(),
-      scratch,
-      timeoutSeconds,
-      transfers: new Transfers(),
+    shared.transfers ??= new Transfers();
+    const { transfers, definedKinds } = shared;
+    const { kubernetesVersion, apiVersions } = clusterOf(inputs);
+    const options = { directory: projectDirectory(), scratch, timeoutSeconds, transfers };
+    const contextSoFar = (): ChartContext => ({
+      ...options,
       trustsCache: trustInCache(),
-    };
+      kubernetesVersion,
+      apiVersions: [...new Set([...apiVersions, ...definedKinds])],
+    });
+    const first = contextSoFar();
     const opened = await inParallel(sources, parallelSources, (source) =>
-      lookInside(source, context),
+      lookInside(source, first),
     );
-    const definedKinds = opened.flatMap((resource) => insideOf(resource)?.definedKinds ?? []);
-    if (definedKinds.every((kind) => context.apiVersions.includes(kind))) return opened;
+    for (const kind of opened.flatMap((resource) => insideOf(resource)?.definedKinds ?? []))
+      definedKinds.add(kind);
 
     // A chart can ask for a kind that its own CRDs or those of another source define.
-    const apiVersions = [...new Set([...context.apiVersions, ...definedKinds])];
+    const second = contextSoFar();
+    if (second.apiVersions.length === first.apiVersions.length) return opened;
     return inParallel(sources, parallelSources, async (source, index) => {
-      const first = opened[index];
-      const isFinal =
-        first && (!source.resource.type.includes(":helm") || insideOf(first)?.failure);
-      return isFinal ? first : lookInside(source, { ...context, apiVersions });
+      const earlier = opened[index];
+      const isChart = source.resource.type.includes(":helm");
+      if (earlier && (!isChart || insideOf(earlier)?.failure)) return earlier;
+      return lookInside(source, second);
     });
   });
 
@@ -129,14 +145,15 @@ async function readContents(
     else if (own.length > 0) replaced.set(urn, withInputs(resource, inputsAt(urn)));
     else if (className !== undefined) replaced.set(urn, withClassName(resource, className));
   }
-  const opened = sources.length > 0 ? await lookInsideAll(sources, registered) : [];
+  const shared = { definedKinds: new Set<string>() };
+  const opened = sources.length > 0 ? await lookInsideAll(sources, registered, shared) : [];
   for (const resource of opened) replaced.set(resource.urn, resource);
   const inputs =
     replaced.size === 0
       ? registered
       : registered.map((resource) => replaced.get(resource.urn) ?? resource);
   const withFlux = await withHelmReleases(inputs, (releases) =>
-    lookInsideAll(releases, registered),
+    lookInsideAll(releases, registered, shared),
   );
   return { ...withFlux, assumptions };
 }
