@@ -47,7 +47,8 @@ const claimList = (claims: readonly PersistentVolumeClaim[]): readonly string[] 
 
 const fixText = ({ stack }: Context, missing: readonly NamespaceRoom[]): string =>
   [
-    `delete what you no longer need (${manual}), or set this in Pulumi.${stack}.yaml:`,
+    `delete unused ones (${manual}),`,
+    `or set this in Pulumi.${stack}.yaml:`,
     ...allowanceLines(missing).map(indented),
   ].join("\n");
 
@@ -64,8 +65,8 @@ export async function uncoveredClaimTasks(context: Context): Promise<readonly st
     const missing = missingRooms(claims.map(roomOfClaim), quotas.flatMap(allowancesIn));
     if (missing.length === 0) return [];
     const lines = [
-      "These claims at Hetzner exceed their allowance. They stay usable, but the budget lacks their cost,",
-      "and their namespace gets no new or larger claim:",
+      "These claims at Hetzner exceed their allowance. They stay usable, but the budget lacks",
+      "their cost, and their namespace gets no new or larger claim:",
       ...claimList(claims.filter((claim) => isIn(missing, claim))),
       `Fix: ${fixText(context, missing)}`,
     ];
