@@ -16,7 +16,7 @@ const prunes = { ...inPlace, note: "Flux deletes the objects that the new source
 export const tenants: Feature<Tenants> = {
   title: "Tenants",
   schema: tenantsSchema,
-  example: "- name: alice\n  memoryGiB: 1\n  hostnames: [alice.example.net]\n",
+  example: "- name: alice\n  memoryGiB: 1\n  storageGiB: 10\n  hostnames: [alice.example.net]\n",
   charts: [metricsServer],
   usesCharts: wantsMetrics,
   needs: [admission],
