@@ -129,7 +129,7 @@ const layerRules = Object.entries(layers).flatMap(([layer, allowed]) =>
 
 /** The stages of `config/`, with their folders. Each folder may import the code of those before it, and all types. */
 const stages = {
-  base: ". secrets kubernetes/kinds kubernetes pulumi render",
+  base: ". secrets kubernetes/kinds kubernetes pulumi http render",
   problems: ".",
   sections: "values .",
   file: ".",

@@ -15,7 +15,7 @@ import {
   volumeProblems,
 } from "../../config/deployed/apps/changes";
 import { keptClaimProblems } from "../../config/deployed/apps/keptClaims";
-import { platformAllowances } from "../../config/model/storage/allowances";
+import { platformAllowances } from "../../config/model/cluster/clusterAllowances";
 import { eachPort, portText, publicPortsOf } from "../../config/model/apps/ports";
 import { type App, featureHostnames } from "../../config/model/apps/apps";
 import { covers, tenantListenersOf } from "../../config/model/network/gatewayListeners";

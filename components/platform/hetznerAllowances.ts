@@ -4,10 +4,10 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { allowanceQuota, allowanceQuotaName } from "../../config/model/storage/allowanceQuota";
+import { allowancesOf } from "../../config/model/cluster/clusterAllowances";
 import {
   type Allowance,
   allowanceKey,
-  allowancesOf,
   hetznerClassesOf,
 } from "../../config/model/storage/allowances";
 import { keyName } from "../../config/problems/wording";

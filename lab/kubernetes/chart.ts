@@ -13,7 +13,7 @@ import { chartModel } from "./models";
 import { renderModel } from "./models/render";
 
 /** A Helm release as the program requests it. */
-export interface ReleaseRequest extends Pick<ChartSource, "dependencies"> {
+export interface ReleaseRequest {
   readonly name: string;
   readonly namespace: string;
   /** A directory, or the name or reference of a chart. */
@@ -21,6 +21,7 @@ export interface ReleaseRequest extends Pick<ChartSource, "dependencies"> {
   readonly repository?: string;
   /** Empty for the newest version. */
   readonly version: string;
+  readonly dependencies?: NonNullable<ChartSource["dependencies"]>;
   readonly values: JsonObject;
 }
 

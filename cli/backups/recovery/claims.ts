@@ -2,7 +2,7 @@ import { nodeAnnotation } from "../../../components/backup/claims/search";
 import { mergeJson, objectAt } from "../../../config/base/json";
 import { fieldManager } from "../../../config/base/kubernetes/fieldManager";
 import { parseQuantity } from "../../../config/base/quantity";
-import { allowancesOf } from "../../../config/model/storage/allowances";
+import { allowancesOf } from "../../../config/model/cluster/clusterAllowances";
 import { uniqueBy } from "../../base/uniqueBy";
 import { hetznerClasses, roomOfClaim } from "../../stack/cluster/hetznerClaims";
 import {

@@ -3,11 +3,8 @@ import { sum } from "../../../config/base/sum";
 import { allowanceBillables } from "../../../config/model/cost/allowanceCost";
 import type { Billable } from "../../../config/model/cost/billable";
 import { volumeGb } from "../../../config/model/cost/quantity";
-import {
-  allowanceKey,
-  allowancesOf,
-  hetznerClassesOf,
-} from "../../../config/model/storage/allowances";
+import { allowancesOf } from "../../../config/model/cluster/clusterAllowances";
+import { allowanceKey, hetznerClassesOf } from "../../../config/model/storage/allowances";
 import type { Settings } from "../../../config/sections/settings";
 
 /** The key of the allowance that its claim takes from; undefined for a retained volume without a claim. */

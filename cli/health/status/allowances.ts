@@ -2,9 +2,9 @@ import { defaultStorageClass } from "../../../components/platform/defaultStorage
 import type { Event } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { PostgresCluster } from "../../../config/base/kubernetes/kinds/cloudNativePg";
 import { databaseLabel } from "../../../config/model/cluster/claimBackups";
+import { allowancesOf } from "../../../config/model/cluster/clusterAllowances";
 import {
   allowanceKey,
-  allowancesOf,
   hetznerClassesOf,
   missingRooms,
 } from "../../../config/model/storage/allowances";

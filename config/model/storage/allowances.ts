@@ -3,9 +3,6 @@ import { sum } from "../../base/sum";
 import { valueAt } from "../../base/values";
 import type { Settings } from "../../sections/settings";
 import type { App } from "../apps/app";
-import { appsIn } from "../apps/resolved";
-import { claimsOfPlan } from "../features/planClaims";
-import type { PlannedFeature } from "../features/plan";
 import { hasVendor } from "../nodes/topology";
 import { hcloudStorageClass } from "./volumeClasses";
 
@@ -47,7 +44,7 @@ export function subjectOfKey(key: string): Subject {
   return { namespace, storageClass };
 }
 
-const statedAllowances = ({ hetznerVolumes = {} }: Stated): readonly Allowance[] =>
+export const statedAllowances = ({ hetznerVolumes = {} }: Stated): readonly Allowance[] =>
   Object.entries(hetznerVolumes).map(([key, room]) => ({
     ...subjectOfKey(key),
     ...room,
@@ -66,7 +63,7 @@ export function hetznerClassesOf(settings: WithClasses): readonly string[] {
   return [...new Set([hcloudStorageClass, ...names.toSorted()])];
 }
 
-const bySubject = <Item extends Subject>(
+export const bySubject = <Item extends Subject>(
   items: readonly Item[],
 ): readonly (readonly [key: string, items: readonly Item[]])[] =>
   [...new Set(items.map(allowanceKey))].map((key) => [
@@ -92,7 +89,7 @@ const roomFor = (subject: NamespaceRoom, rooms: readonly NamespaceRoom[]): Room 
 const withoutStated = (allowances: readonly Allowance[]): readonly Allowance[] =>
   allowances.filter(({ source }) => source !== "stated");
 
-const exactRoom = (sizesGiB: readonly number[]): Room & Pick<Allowance, "sizesGiB"> => ({
+export const exactRoom = (sizesGiB: readonly number[]): Room & Pick<Allowance, "sizesGiB"> => ({
   count: sizesGiB.length,
   totalGiB: sum(sizesGiB),
   sizesGiB,
@@ -104,43 +101,6 @@ export function appAllowances(app: Pick<App, "name" | "site" | "volumes">): read
   const subject = { namespace: app.name, storageClass: hcloudStorageClass };
   return [{ ...subject, ...exactRoom(sizesGiB), source: "application", owner: app.name }];
 }
-
-function featureAllowances(
-  { key, plan }: PlannedFeature,
-  settings: Settings,
-): readonly Allowance[] {
-  const classes = hetznerClassesOf(settings);
-  const claims = claimsOfPlan(plan, settings.helmValues).filter(({ storageClass }) =>
-    classes.includes(storageClass),
-  );
-  const own = bySubject(claims).map(([subject, parts]): Allowance => ({
-    ...subjectOfKey(subject),
-    ...exactRoom(parts.map(({ sizeGiB }) => sizeGiB)),
-    source: "feature",
-    owner: key,
-  }));
-  const ofTenants = (plan.tenantVolumes ?? []).map(({ tenant, ...room }): Allowance => ({
-    ...room,
-    source: "tenant",
-    owner: tenant,
-  }));
-  return [...own, ...ofTenants.filter(({ storageClass }) => classes.includes(storageClass))];
-}
-
-/** Those of the features, of the tenants, and of `hybrid:hetznerVolumes`. */
-export const platformAllowances = (settings: Settings): readonly Allowance[] =>
-  hasVendor(settings, "hetzner")
-    ? [
-        ...(settings.features ?? []).flatMap((feature) => featureAllowances(feature, settings)),
-        ...statedAllowances(settings),
-      ]
-    : [];
-
-/** All allowances of the settings. The applications of `createApp` are in no settings. */
-export const allowancesOf = (settings: Settings): readonly Allowance[] => [
-  ...appsIn(settings).flatMap(appAllowances),
-  ...platformAllowances(settings),
-];
 
 /**
  * For each namespace and class whose claims exceed its allowances, the entry of `hybrid:hetznerVolumes` that covers them.

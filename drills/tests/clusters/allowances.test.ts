@@ -37,7 +37,8 @@ import {
   allowanceManager,
   allowanceQuota,
 } from "../../../config/model/storage/allowanceQuota";
-import { type Room, allowancesOf } from "../../../config/model/storage/allowances";
+import { allowancesOf } from "../../../config/model/cluster/clusterAllowances";
+import type { Room } from "../../../config/model/storage/allowances";
 import type { PlannedObject } from "../../../config/model/features/plan";
 import type { Settings } from "../../../config/sections/settings";
 import type { ControlPlane } from "../../../lab/controlPlane/controlPlane";

@@ -11,11 +11,8 @@ import { fieldManager } from "../../../components/kubernetes/objectAnnotations";
 import type { Plan, PlannedObject } from "../../../config/model/features/plan";
 import { isKept, objectsOf, qualifiedName } from "../../../config/model/features/planObjects";
 import { allowanceManager, allowanceQuota } from "../../../config/model/storage/allowanceQuota";
-import {
-  allowanceKey,
-  hetznerClassesOf,
-  platformAllowances,
-} from "../../../config/model/storage/allowances";
+import { platformAllowances } from "../../../config/model/cluster/clusterAllowances";
+import { allowanceKey, hetznerClassesOf } from "../../../config/model/storage/allowances";
 import { hcloudStorageClass } from "../../../config/model/storage/volumeClasses";
 import { gatewayApiChart } from "../../../config/base/kubernetes/gatewayApiChart";
 import { type Json, type JsonObject, mergeJson, textAt } from "../../../config/base/json";

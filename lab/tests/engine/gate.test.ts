@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Connection } from "../../../components/kubernetes/connection";
+import type { JsonObject } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
 import { machineVendors } from "../../../simulation/machineVendors";
 import { Outages } from "../../../simulation/outages";
@@ -18,7 +19,7 @@ let lab: Lab;
 
 interface Change {
   readonly serverType?: string;
-  readonly hetznerVolumes?: object;
+  readonly hetznerVolumes?: JsonObject;
   /** Short where the test expects the gate to stay closed. */
   readonly timeoutSeconds?: number;
   /** Long where the test breaks a node before the gate opens. */

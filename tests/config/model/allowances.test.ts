@@ -2,10 +2,10 @@ import { parse } from "yaml";
 import { completeAppsOf } from "../../../config/checks/common/appEntries";
 import { keptClaimProblems } from "../../../config/deployed/apps/keptClaims";
 import { allowanceQuota, allowancesIn } from "../../../config/model/storage/allowanceQuota";
+import { allowancesOf } from "../../../config/model/cluster/clusterAllowances";
 import {
   type Allowance,
   allowanceLines,
-  allowancesOf,
   hetznerClassesOf,
   missingRooms,
 } from "../../../config/model/storage/allowances";
