@@ -1,7 +1,7 @@
+import { isInsideLab } from "../config/base/pulumi/simulatedRun";
 import { projectDirectory } from "../config/base/root";
 import { exitCodeOf, exitCodes } from "./base/command/exitCodes";
 import { command, runMain } from "./base/command/runMain";
-import { isInsideLab } from "./base/lab/insideLab";
 import { thisMachine } from "./base/machine";
 import { nodeAdvisory } from "./base/tools/nodeAdvisory";
 import { commands } from "./commandLine/commands";

@@ -1,11 +1,11 @@
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { insideLabVariable } from "../cli/base/lab/insideLab";
 import { labStack } from "../cli/stack/selectStack";
 import { logFileOf } from "../cli/stack/state/runEngine";
 import { shellWord } from "../cli/base/terminal/shell";
 import { skippable } from "../cli/deploy/up/skippableChecks";
 import { withFilesBeside } from "../config/file/filesBeside";
+import { insideLabVariable } from "../config/base/pulumi/simulatedRun";
 import { program } from "../config/base/root";
 import { readStackFileAt } from "../config/file/stackFile";
 import { features } from "../features";

@@ -2,11 +2,11 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { interruptSignals } from "../../config/base/processes";
+import { isInsideLab } from "../../config/base/pulumi/simulatedRun";
 import { projectDirectory } from "../../config/base/root";
 import { refuseOutdatedState } from "../backups/state/refuseOutdatedState";
 import { refuseSeveral, UsageError } from "../base/command/exitCodes";
 import { optionsOf, type ParsedCommand } from "../base/command/parser";
-import { isInsideLab } from "../base/lab/insideLab";
 import { startLabProgram } from "../base/lab/labProgram";
 import { requireLinux } from "../base/lab/linux";
 import type { Machine } from "../base/machine";

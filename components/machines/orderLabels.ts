@@ -1,7 +1,8 @@
 import { valueAt } from "../../config/base/values";
 import { replacedNode } from "../../config/base/pulumi/replaceRun";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { hasEngine } from "../../config/base/pulumi/run";
-import { isOfflinePreview } from "../../config/base/pulumi/simulatedRun";
+import { isInsideLab, isOfflinePreview } from "../../config/base/pulumi/simulatedRun";
 import { deployedResources } from "../../config/base/pulumi/stackState";
 import {
   deployedOrderLabels,
@@ -22,7 +23,11 @@ export async function serverOrderLabels(
   node: VpsNodeSettings,
 ): Promise<Readonly<Record<string, string>>> {
   if (!hasEngine() || isOfflinePreview()) return statedOrderLabels(node);
-  const deployed = deployedServer(Object.values(await deployedResources()), node.name);
+  const resources = Object.values(await deployedResources());
+  const hasServers = resources.some((entry) => valueAt(entry, "type") === resourceType.server);
+  // The first servers of a lab stand for those that the owner has.
+  if (isInsideLab() && !hasServers) return statedOrderLabels(node);
+  const deployed = deployedServer(resources, node.name);
   const labels = deployedOrderLabels(node, deployed, today());
   // The engine cannot ignore a key of a map that the state lacks.
   const hasLabels = Object.keys(valueAt(deployed, "labels") ?? {}).length > 0;

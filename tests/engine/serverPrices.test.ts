@@ -8,7 +8,7 @@ import { readPlan } from "../../cli/deploy/guard/readPlan";
 import { adoptOrphans } from "../../cli/deploy/recovery/orphans";
 import type { FindNumber } from "../../cli/deploy/recovery/vendors";
 import { replaceVariable } from "../../config/base/pulumi/replaceRun";
-import { offlinePreviewVariable } from "../../config/base/pulumi/simulatedRun";
+import { insideLabVariable } from "../../config/base/pulumi/simulatedRun";
 import type { VpsNodeSettings } from "../../config/sections/settings";
 import { EngineProject, type Finished, root } from "../support/engine";
 import { exampleText } from "../support/examples";
@@ -68,9 +68,10 @@ it("refuses a first deployment at today's prices, whatever orderedOn says", asyn
   expect(project.cloud.all("server")).toEqual([]);
 });
 
-it("keeps the date of servers that exist, and changes none of them", async () => {
-  // A run that trusts orderedOn leaves servers that have no other date.
-  expect((await pulumi(up, { [offlinePreviewVariable]: "true" })).code).toBe(0);
+const inLab = { [insideLabVariable]: "true" };
+
+it("trusts orderedOn for the first servers of a lab, and changes none of them later", async () => {
+  expect((await pulumi(up, inLab)).code).toBe(0);
   const end = await pulumi("preview --expect-no-changes");
   expect(pricesIn(end)).toEqual({ old: "21.25", lost: "21.25", small: "31.88" });
   expect(end.code).toBe(0);
@@ -91,10 +92,10 @@ it("keeps the date of a server that a recovery imports", async () => {
   expect(pricesIn(await pulumi("preview --expect-no-changes"))).toMatchObject({ old: "21.25" });
 });
 
-it("refuses copies of a node at the sum that the guard prints", async () => {
+it("refuses copies of a node at the sum that the guard prints, also in a lab", async () => {
   const deployed = nodes;
   nodes = [...nodes, node("copy0"), node("copy1")];
-  const refused = await pulumi("preview");
+  const refused = await pulumi("preview", inLab);
   const variables = { FIXTURE_SETTINGS: JSON.stringify(settings({ nodes })) };
   const plan = await project.pulumi(["preview", "--json", "--show-sames", "-s", "test"], variables);
   nodes = deployed;

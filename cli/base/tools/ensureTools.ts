@@ -1,8 +1,7 @@
 import path from "node:path";
-import { isSimulated } from "../../../config/base/pulumi/simulatedRun";
+import { isInsideLab, isSimulated } from "../../../config/base/pulumi/simulatedRun";
 import { projectDirectory } from "../../../config/base/root";
 import { newestTalos } from "../../../config/base/versions";
-import { isInsideLab } from "../lab/insideLab";
 import { Progress } from "../terminal/progress";
 import { shellWord } from "../terminal/shell";
 import { installEtcdutl, installTalosctl } from "./clusterTools";

@@ -12,3 +12,8 @@ export const mayConnectTo = (url: string): boolean =>
 export const offlinePreviewVariable = "HYBRID_OFFLINE_PREVIEW";
 
 export const isOfflinePreview = (): boolean => process.env[offlinePreviewVariable] !== undefined;
+
+/** Marks a command that the lab has started. It runs in the working directory, with the lab's tools and passphrase. */
+export const insideLabVariable = "HYBRID_INSIDE_LAB";
+
+export const isInsideLab = (): boolean => process.env[insideLabVariable] !== undefined;

@@ -1,5 +1,5 @@
-import { insideLabVariable } from "../../../cli/base/lab/insideLab";
 import { ensureTools } from "../../../cli/base/tools/ensureTools";
+import { insideLabVariable } from "../../../config/base/pulumi/simulatedRun";
 import { root } from "../../../config/base/root";
 
 const ofProject = `${root}/.tools/bin:${root}/node_modules/.bin`;
