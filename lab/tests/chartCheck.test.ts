@@ -24,7 +24,8 @@ const directory = mkdtempSync(path.join(tmpdir(), "hybrid-test-"));
 const requests: string[] = [];
 const server = createServer(({ url = "" }, response) => {
   requests.push(url);
-  if (url.startsWith("/down")) response.writeHead(503).end();
+  const isFlaky = url.startsWith("/flaky") && requests.length === 1;
+  if (isFlaky || url.startsWith("/down")) response.writeHead(503).end();
   else response.end(readFileSync(path.join(directory, path.basename(url))));
 });
 let repo = "";
@@ -76,6 +77,11 @@ function check(changes: readonly object[], action = "create"): Promise<readonly 
 it("downloads a chart, and renders it for the cluster's version although a value is unknown", async () => {
   expect(await check([{ values: { replicas: unknownValue } }])).toEqual([]);
   expect(requests).toEqual(["/index.yaml", "/notes-1.0.0.tgz"]);
+});
+
+it("downloads a chart again after one failure", async () => {
+  expect(await check([{ repositoryOpts: { repo: `${repo}/flaky` } }])).toEqual([]);
+  expect(requests).toEqual(["/flaky/index.yaml", "/flaky/index.yaml", "/flaky/notes-1.0.0.tgz"]);
 });
 
 it("reports a repository that is down, a wrong type and a missing version together", async () => {

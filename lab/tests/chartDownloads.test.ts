@@ -186,6 +186,10 @@ it("treats the chart of a HelmRelease alike, and reads no index again for it", a
   expect((await foundIn(...flux("2.0.0"))).failures).toEqual([
     expect.stringMatching(/^HelmRelease 'default\/notes': .*lacks the chart notes 2.0.0/),
   ]);
+  answerWith(503, "");
+  expect((await foundIn(...flux("1.0.0"))).failures).toEqual([
+    expect.stringMatching(/^HelmRelease 'default\/notes': .*3 downloads of the index .* 503/),
+  ]);
 });
 
 it("gets the token of a registry, and keeps it from the host of its blobs", async () => {

@@ -12,3 +12,7 @@ export class RenderError extends FixableError {
 
 /** A download has failed, or a limit is exceeded. A preview that went on would owe its verdict to that accident. */
 export class RenderFailure extends RenderError {}
+
+/** Whether the error is a `RenderError`, but no accident. */
+export const isRefusal = (error: unknown): error is RenderError =>
+  error instanceof RenderError && !(error instanceof RenderFailure);

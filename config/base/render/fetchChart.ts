@@ -6,7 +6,7 @@ import { cachedArchive, dropFromCache, keepInCache } from "./chartCache";
 import { type ChartSource, localChart, type PublishedChart } from "./chartSource";
 import { withDependencies } from "./dependencies";
 import { forbiddenDownload, isLoopback } from "./downloads";
-import { RenderError, RenderFailure } from "./errors";
+import { isRefusal, RenderError, RenderFailure } from "./errors";
 import { findInRegistry } from "./registry";
 import { type RenderOptions, runRenderer } from "./renderer";
 import { findInIndex } from "./repositoryIndex";
@@ -40,12 +40,19 @@ function withWholeUrl(source: ChartSource): ChartSource {
   return { ...source, chart: `${repository.replace(/\/+$/, "")}/${chart}`, repository: "" };
 }
 
-async function pullAsProvider(source: ChartSource, options: RenderOptions): Promise<string> {
+async function pullAsProvider(source: ChartSource, options: Download): Promise<string> {
   const { chart, repository = "", version = "" } = source;
   const folder = mkdtempSync(path.join(options.scratch, "chart-"));
   const isPlain = source.plainHttp === true || (isOci(chart) && isLoopback(chart));
   const flags = [`--repo=${repository}`, `--version=${version}`, `--destination=${folder}`];
-  await runRenderer("helm", ["pull", ...flags, `--plain-http=${isPlain}`, "--", chart], options);
+  const args = ["pull", ...flags, `--plain-http=${isPlain}`, "--", chart];
+  const host = URL.parse(repository || chart)?.host ?? "its repository";
+  await options.transfers.retried("the chart", { host }, () =>
+    runRenderer("helm", args, options).catch((error: unknown) => {
+      // Helm's exit code does not tell a passing fault from a lasting one.
+      throw isRefusal(error) ? new Error(error.problem) : error;
+    }),
+  );
   return path.join(folder, readdirSync(folder)[0] ?? "");
 }
 
@@ -60,7 +67,7 @@ async function load(
     await runRenderer("helm", ["show", "chart", "--", file], options);
     return { file };
   } catch (error) {
-    if (!(error instanceof RenderError) || error instanceof RenderFailure) throw error;
+    if (!isRefusal(error)) throw error;
     return { file, defect: error.problem.replaceAll(file, "chart.tgz") };
   }
 }

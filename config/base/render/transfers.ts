@@ -55,7 +55,11 @@ export class Transfers {
    * @param what such as `the index`
    * @throws RenderFailure after the last attempt
    */
-  public async retried<T>(what: string, { host }: URL, work: () => Promise<T>): Promise<T> {
+  public async retried<T>(
+    what: string,
+    { host }: Pick<URL, "host">,
+    work: () => Promise<T>,
+  ): Promise<T> {
     const { pauseSeconds } = this.#patience;
     for (let attempt = 1; ; attempt += 1) {
       const earlier = this.#silentHosts.get(host);

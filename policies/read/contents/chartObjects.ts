@@ -1,5 +1,5 @@
 import { parseQuantity } from "../../../config/base/quantity";
-import { RenderError, RenderFailure } from "../../../config/base/render/errors";
+import { isRefusal, RenderError } from "../../../config/base/render/errors";
 import { fetchChart, type FetchOptions } from "../../../config/base/render/fetchChart";
 import type { Manifest } from "../../../config/base/render/manifests";
 import { renderChart } from "../../../config/base/render/renderChart";
@@ -78,7 +78,7 @@ function afterUpgrade(
 
 /** Returns the error with which Helm refuses some values, and throws any other. */
 function asRefusal(error: unknown): RenderError {
-  if (error instanceof RenderError && !(error instanceof RenderFailure)) return error;
+  if (isRefusal(error)) return error;
   throw error;
 }
 
