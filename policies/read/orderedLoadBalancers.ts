@@ -103,12 +103,12 @@ export interface OrderedLoadBalancer extends CostItems {
   readonly urn: string;
 }
 
-/** The charts, directories and YAML whose objects the pack has not seen. */
+/** The charts, directories and YAML whose objects the pack has not seen, and that the catalogue does not describe. */
 const unrenderedSources = (inputs: Inputs): readonly OrderedLoadBalancer[] =>
   inputs.flatMap((resource) => {
     const inside = insideOf(resource);
     const isController = known(() => releaseOf(resource))?.value?.chartName === hetznerController;
-    if (inside === undefined || inside.isRendered || isController) return [];
+    if (inside?.doubt === undefined || inside.isRendered || isController) return [];
     const { subject } = inside;
     const unknown = [`further load balancers of ${subject}`];
     return { subject, urn: resource.urn, billables: [], unknown, isNeverPriced: true } as const;
@@ -126,7 +126,8 @@ export function orderedLoadBalancers(inputs: Inputs): readonly OrderedLoadBalanc
     const { subject, urn } = service;
     const found = known(() => loadBalancerOf(service, controller ?? (() => "")));
     if (found?.value) return [{ subject, urn, billables: [found.value], unknown: [] }];
-    if (found !== undefined || controller === undefined) return [];
+    const mayOrder = controller !== undefined || known(service.isForDefaultController)?.value;
+    if (found !== undefined || !mayOrder) return [];
     return [{ subject, urn, billables: [], unknown: [`load balancer of ${subject}`] }];
   });
   return [...ordered, ...(controller ? unrenderedSources(inputs) : [])].toSorted((first, second) =>

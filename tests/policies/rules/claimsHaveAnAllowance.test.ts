@@ -124,6 +124,11 @@ describe("claims-have-an-allowance", () => {
       { apps: smallest },
     ],
     [
+      "the first replica of a StatefulSet that an unknown operator scales",
+      [statefulSet("set", {}, hetzner("10Gi")), operated({ scaleTargetRef: { name: "set" } })],
+      { apps: smallest },
+    ],
+    [
       "an own class in a patch of Flux, for its target",
       [
         ownClass,

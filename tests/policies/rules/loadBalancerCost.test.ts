@@ -149,3 +149,7 @@ it.each([
 it("prints a lower limit while an annotation is unknown", async () => {
   expect(await costOf(inFalkenstein, service("web", { type: unknown }))).toBe("at least 0.00");
 });
+
+it("does so too for a controller outside of the program", async () => {
+  expect(await costOf(service("web", { location: "fsn1", type: unknown }))).toBe("at least 0.00");
+});
