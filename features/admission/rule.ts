@@ -2,6 +2,7 @@ import type { PlannedObject } from "../../config/model/features/plan";
 import { fieldManager } from "../../config/base/kubernetes/fieldManager";
 import { tenantLabel } from "../../config/base/kubernetes/tenantLabel";
 import { admissionPolicy, cel, type Resources } from "../../config/base/kubernetes/admissionPolicy";
+import { allowanceManager } from "../../config/model/storage/allowanceQuota";
 import { nameLabel, type Scope, warningIn } from "./scope";
 import { containersOf, isNotFromKubernetes, knativeConditions, podTemplateOf } from "./workloads";
 
@@ -60,7 +61,7 @@ const manager = "dyn(request).?options.?fieldManager.orValue('')";
  * A client chooses its field manager, so that counts only for a user who could also set an exemption.
  */
 export const isNotFromProgram = `!((${manager}.startsWith('pulumi-')
-  || ${manager} in ['${fieldManager}', object.metadata.?annotations[?'pulumi.com/patchFieldManager'].orValue('${fieldManager}')])
+  || ${manager} in ['${fieldManager}', '${allowanceManager}', object.metadata.?annotations[?'pulumi.com/patchFieldManager'].orValue('${fieldManager}')])
   && ${hasClusterRights})`;
 
 /** The variables for one state of the object, and their names. */

@@ -5,6 +5,7 @@ import { fieldManager } from "../../../../config/base/kubernetes/fieldManager";
 import { type JsonObject, mergeJson, objectAt, textAt } from "../../../../config/base/json";
 import { messageOf } from "../../../../config/base/messageOf";
 import { tenantLabel } from "../../../../config/base/kubernetes/tenantLabel";
+import { allowanceManager } from "../../../../config/model/storage/allowanceQuota";
 import { ApiClient } from "../../../../lab/kubernetes/apiClient";
 import { type ApiObject, referenceTo } from "../../../../lab/kubernetes/apiObject";
 import { definitions } from "../../../../lab/kubernetes/definitions/schema";
@@ -190,6 +191,19 @@ describeWithControlPlane("the admission policies", () => {
     expect(await verdictOf(placed(hostPid, "tenant-a", exempt()))).toEqual([]);
     expect(await verdictOf(placed(hostPid, "own", exempt("true       ")))).toEqual([hostAccess]);
     expect(await verdictOf(placed(faulty, "own", exempt()))).toEqual(["required-labels"]);
+  });
+
+  it("accepts the temporary class of 'hybrid verify' and of the test of a backup", async () => {
+    const copy = {
+      apiVersion: "storage.k8s.io/v1",
+      kind: "StorageClass",
+      metadata: { name: "hybrid-scratch-own-0" },
+      provisioner: "csi.hetzner.cloud",
+      volumeBindingMode: "WaitForFirstConsumer",
+      reclaimPolicy: "Delete",
+    };
+    expect(await verdictOf(copy)).toEqual(["volumes-are-retained"]);
+    expect(await verdictOf(copy, { manager: allowanceManager })).toEqual([]);
   });
 
   it("accepts the platform's namespaces, the program, an operator and a volume driver", async () => {
