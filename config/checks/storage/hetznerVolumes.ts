@@ -1,26 +1,10 @@
-import { allowanceKey, subjectOfKey } from "../../model/storage/allowances";
+import { allowanceKey, otherClassesOf, subjectOfKey } from "../../model/storage/allowances";
 import { hasVendor } from "../../model/nodes/topology";
-import {
-  hcloudStorageClass,
-  machineStorageClass,
-  proxmoxStorageClass,
-} from "../../model/storage/volumeClasses";
+import { hcloudStorageClass } from "../../model/storage/volumeClasses";
 import { editFix, removalFix } from "../../problems/fix";
 import { formatValue, type Problem } from "../../problems/problem";
 import { allowanceKeyForm } from "../../sections/hetznerVolumes";
-import { sharedStorageClass } from "../../sections/sharedStorage";
 import { type Check, hasValidRoles, type PartialSettings } from "../common/check";
-
-function otherClassesOf({ sites }: PartialSettings): readonly string[] {
-  const datastores = Object.keys(sites?.home?.proxmox?.moreVolumeDatastores ?? {});
-  return [
-    "local-path",
-    machineStorageClass,
-    sharedStorageClass,
-    proxmoxStorageClass,
-    ...datastores.map((name) => `${proxmoxStorageClass}-${name}`),
-  ];
-}
 
 function entryProblems(key: string, settings: PartialSettings): readonly Problem[] {
   const path = `hetznerVolumes[${JSON.stringify(key)}]`;
@@ -29,16 +13,9 @@ function entryProblems(key: string, settings: PartialSettings): readonly Problem
     const message = `expected the namespace alone for the class ${hcloudStorageClass}, got ${formatValue(key)}`;
     return [{ path, message, ...editFix(`rename the entry to ${namespace}`) }];
   }
-  // The API server would demand a quota for each class whose name ends with this one.
-  const other = otherClassesOf(settings).find((name) => name.endsWith(storageClass));
-  if (other === undefined) return [];
-  if (other === storageClass) {
-    const message = `expected a class of Hetzner's driver, got ${formatValue(storageClass)}, which needs no allowance`;
-    return [{ path, message, ...removalFix(path) }];
-  }
-  const message = `expected another name of the class, got ${formatValue(storageClass)}: Kubernetes would also limit the class ${other}`;
-  const edit = `use the name hcloud-${storageClass}, also in the StorageClass and its claims`;
-  return [{ path, message, ...editFix(edit) }];
+  if (!otherClassesOf(settings).includes(storageClass)) return [];
+  const message = `expected a class of Hetzner's driver, got ${formatValue(storageClass)}, which needs no allowance`;
+  return [{ path, message, ...removalFix(path) }];
 }
 
 /** Rejects an allowance for a class that is not Hetzner's, and warns of allowances without Hetzner. */

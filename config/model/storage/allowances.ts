@@ -1,10 +1,12 @@
 import { charts } from "../../../catalog";
 import { sum } from "../../base/sum";
 import { valueAt } from "../../base/values";
+import { proxmoxOf } from "../../sections/absentKeys";
 import type { Settings } from "../../sections/settings";
+import { sharedStorageClass } from "../../sections/sharedStorage";
 import type { App } from "../apps/app";
 import { hasVendor } from "../nodes/topology";
-import { hcloudStorageClass } from "./volumeClasses";
+import { hcloudStorageClass, machineStorageClass, proxmoxStorageClass } from "./volumeClasses";
 
 /* How many volumes at Hetzner each namespace can claim. The API server enforces it, and the budget prices it. */
 
@@ -62,6 +64,31 @@ export function hetznerClassesOf(settings: WithClasses): readonly string[] {
   ].filter((name) => typeof name === "string");
   return [...new Set([hcloudStorageClass, ...names.toSorted()])];
 }
+
+/** The program's classes whose volumes are not at Hetzner. */
+export function otherClassesOf(settings: Parameters<typeof proxmoxOf>[0]): readonly string[] {
+  const datastores = Object.keys(valueAt(proxmoxOf(settings), "moreVolumeDatastores") ?? {});
+  return [
+    "local-path",
+    machineStorageClass,
+    sharedStorageClass,
+    proxmoxStorageClass,
+    ...datastores.map((name) => `${proxmoxStorageClass}-${name}`),
+  ];
+}
+
+/**
+ * The classes for which the API servers demand a quota. They would also demand it for each class whose name ends with
+ * one of these, so `fast` is left out beside `proxmox-fast`.
+ */
+export const limitedClassesOf = (
+  settings: WithClasses & Pick<Settings, "sites">,
+): readonly string[] =>
+  hetznerClassesOf(settings).filter(
+    (storageClass) =>
+      storageClass === hcloudStorageClass ||
+      !otherClassesOf(settings).some((other) => other.endsWith(storageClass)),
+  );
 
 export const bySubject = <Item extends Subject>(
   items: readonly Item[],

@@ -7,6 +7,7 @@ import {
   type Allowance,
   allowanceLines,
   hetznerClassesOf,
+  limitedClassesOf,
   missingRooms,
 } from "../../../config/model/storage/allowances";
 import type { Settings } from "../../../config/sections/settings";
@@ -96,6 +97,17 @@ describe("the allowances of a stack", () => {
     ]);
   });
 
+  it("demands no quota for a class whose name is the end of a class at home", () => {
+    const settings = settingsWith({
+      hetznerVolumes: { "team/volumes": { count: 1, totalGiB: 10 } },
+      helmValues: { "hcloud-csi": { storageClasses: [{ name: "fast" }, { name: "brief" }] } },
+    });
+    const { home } = settings.sites;
+    const proxmox = { ...home.proxmox, moreVolumeDatastores: { fast: "nvme" } };
+    const sites = { ...settings.sites, home: { ...home, proxmox } };
+    expect(limitedClassesOf({ ...settings, sites })).toEqual([storageClass, "brief"]);
+  });
+
   it("has nothing without Hetzner, and warns of the key", () => {
     const sections = { hetznerVolumes: { team: { count: 1, totalGiB: 10 } } };
     const settings = settingsWith(sections, "home");
@@ -115,7 +127,6 @@ describe("hybrid:hetznerVolumes", () => {
     ["team", { ...room, totalGiB: "much" }, "much"],
     ["team/hcloud-volumes", room, "rename the entry to team"],
     ["team/local-path", room, "needs no allowance"],
-    ["team/volumes", room, "would also limit the class machine-volumes"],
   ])("rejects %s: %j", (key, value, text) => {
     const { problems } = validated({ hetznerVolumes: { [key]: value } });
     expect(problems.map(({ path, message, fix }) => `${path} ${message} ${fix}`)).toEqual([
