@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { AppSettings } from "../../config/sections/app";
+import { isRepair } from "../../config/base/pulumi/repairRun";
 import { isRestore } from "../../config/base/pulumi/restoreRun";
 import { checks } from "../../config/checks";
 import { completeAppsOf, duplicates } from "../../config/checks/common/appEntries";
@@ -117,9 +118,7 @@ async function checkApps(settings: Settings, refusesOnlyData = false): Promise<v
       ? [
           ...volumeProblems(deployed, entries, settings),
           ...takeoverProblems(deployed, entries),
-          ...(isRestore()
-            ? []
-            : keptClaimProblems(deployed, entries, platformAllowances(settings))),
+          ...(isRepair() ? [] : keptClaimProblems(deployed, entries, platformAllowances(settings))),
         ]
       : []
   ).map(named);

@@ -22,7 +22,12 @@ import type { HetznerMachineArgs } from "../machines/hetznerMachine";
 import { reportMachineStatus } from "../machines/machineStatus";
 import type { PersistentAuth } from "../cluster/persistentAuth";
 import { publishedPorts } from "../gateway/publishedPorts";
-import { joinAddress, kubePrismUrl, nearestControlPlane } from "../talos/cluster";
+import {
+  joinAddress,
+  kubePrismUrl,
+  nearestControlPlane,
+  withDeployedAdmission,
+} from "../talos/cluster";
 import { serializeDocument } from "../talos/document";
 import { addressDocument, nodeDocuments } from "../talos/machineDocuments";
 import { withDeployedTimeSource } from "../talos/time";
@@ -177,8 +182,10 @@ export function clusterMembers(
   const vxlanPeers = new VxlanPeers(settings);
   const argsOf = (node: NodeSettings, order: Order, hooks: NodeHooks): NodeArgs => {
     const peer = node.role === "controlplane" ? joinAddress(settings.nodes, node.name) : undefined;
-    const documents = withDeployedTimeSource(nodeDocuments(settings, node, mtu), () =>
-      deployedPatches(node),
+    const deployed = (): readonly Json[] => deployedPatches(node);
+    const documents = withDeployedAdmission(
+      withDeployedTimeSource(nodeDocuments(settings, node, mtu), deployed),
+      deployed,
     );
     reportTalosOverrides(settings, node, documents);
     const common = {

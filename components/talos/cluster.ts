@@ -1,6 +1,8 @@
+import { type Json, mergeJson, objectAt, valueAt } from "../../config/base/json";
+import { changesOnlyNodes } from "../../config/base/pulumi/repairRun";
 import type { NodeSettings, Settings } from "../../config/sections/settings";
 import { runsWorkloads } from "../../config/model/nodes/topology";
-import { hetznerClassesOf } from "../../config/model/storage/allowances";
+import { limitedClassesOf } from "../../config/model/storage/allowances";
 import { limitedClaimsPlugin } from "../../config/model/storage/allowanceAdmission";
 import { apiUrl } from "../certificates/kubeconfig";
 import { kubePrismPort } from "./machine";
@@ -71,11 +73,14 @@ export function endpointDocument(address: string): EndpointDocument {
 
 /** Cluster network and discovery of each node, and the Kubernetes components of a control plane. */
 export function clusterPatch(
-  settings: Pick<Settings, "cluster" | "network" | "nodes" | "helmValues" | "hetznerVolumes">,
+  settings: Pick<
+    Settings,
+    "cluster" | "network" | "nodes" | "sites" | "helmValues" | "hetznerVolumes"
+  >,
   node: NodeSettings,
 ): ClusterPatch {
   const { cluster, network } = settings;
-  const hetznerClasses = hetznerClassesOf(settings);
+  const hetznerClasses = limitedClassesOf(settings);
   const { heartbeatMilliseconds, electionMilliseconds } = cluster.etcd;
   const { discoveryEndpoint: endpoint } = cluster;
   return {
@@ -121,4 +126,21 @@ export function clusterPatch(
       }),
     },
   };
+}
+
+/** A run that deploys no quota must not let the API server demand one for further classes. */
+export function withDeployedAdmission(
+  documents: readonly object[],
+  deployedPatches: () => readonly Json[],
+): readonly object[] {
+  if (!changesOnlyNodes()) return documents;
+  // The program's own patch is the first.
+  const ownPatch = (patches: readonly Json[]): Json | undefined =>
+    patches.find((patch) => valueAt(patch, "cluster", "apiServer") !== undefined);
+  const own = ownPatch(documents as readonly Json[]);
+  const deployed = own && ownPatch(deployedPatches());
+  if (!own || !deployed) return documents;
+  const admissionControl = valueAt(deployed, "cluster", "apiServer", "admissionControl") ?? null;
+  const kept = objectAt(mergeJson(own, { cluster: { apiServer: { admissionControl } } }));
+  return documents.map((document) => (document === own ? kept : document));
 }

@@ -19,7 +19,7 @@ import {
 } from "../../deploy/nodes/upgradeSteps";
 import { policyPack } from "../../stack/state/runEngine";
 import { forecastDrain, readDrainObjects } from "./drainForecast";
-import { findingsText, previewFindings, versionTargets, wholeStack } from "./findings";
+import { findingsText, onlyNodes, previewFindings, versionTargets, wholeStack } from "./findings";
 import { kubernetesRollback, upgradeKubernetes } from "./kubernetesStep";
 import { talosRollback, upgradeTalos } from "./talosStep";
 
@@ -93,7 +93,8 @@ export async function execute(
   const scope = findings.length > 0 ? versionTargets(context) : policyPack;
   // They can have all instances, and a reboot without a cordon loses no commit.
   await prepareNodes(context, rebootedLast, "recovery");
-  await deployNodes(context, ["--skip-preview", "--suppress-outputs", ...scope], wholeStack);
+  const options = findings.length > 0 ? onlyNodes : wholeStack;
+  await deployNodes(context, ["--skip-preview", "--suppress-outputs", ...scope], options);
   await awaitHealthy(context);
   if (findings.length > 0) context.terminal.print(findingsText(context, findings));
 }

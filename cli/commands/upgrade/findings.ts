@@ -3,7 +3,7 @@ import path from "node:path";
 import { nodeDocuments } from "../../../components/talos/machineDocuments";
 import { isHeldVersionPatch } from "../../../components/talos/versions";
 import type { Json } from "../../../config/base/json";
-import { upgradeVariable } from "../../../config/base/pulumi/repairRun";
+import { upgradeVariable, wholeUpgradeVariable } from "../../../config/base/pulumi/repairRun";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { factsVariable, parseFacts } from "../../../config/base/pulumi/runFacts";
 import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
@@ -20,8 +20,13 @@ import { policyPack } from "../../stack/state/runEngine";
 
 /* An upgrade goes on after a finding. It then deploys no other edit, so it is no way around the checks or the pack. */
 
-/** Options of a Pulumi run in which every part has the version of the stack file. */
-export const wholeStack = { variables: { [upgradeVariable]: "{}" } } as const;
+/** Options of a Pulumi run for the nodes, in which every part has the version of the stack file. */
+export const onlyNodes = { variables: { [upgradeVariable]: "{}" } } as const;
+
+/** The same for a run that also deploys all other edits. */
+export const wholeStack = {
+  variables: { ...onlyNodes.variables, [wholeUpgradeVariable]: "true" },
+} as const;
 
 /** Previews the whole stack with the policy pack. @returns the findings at which `hybrid up` would stop */
 export function previewFindings(
@@ -100,7 +105,7 @@ export async function machineEditRefusals(
 ): Promise<readonly string[]> {
   const { settings, resources, stack, command } = context;
   const args = ["preview", "--json", "--show-sames"];
-  const variables = { ...wholeStack.variables, PULUMI_ENABLE_STREAMING_JSON_PREVIEW: "false" };
+  const variables = { ...onlyNodes.variables, PULUMI_ENABLE_STREAMING_JSON_PREVIEW: "false" };
   const plan = readPlan(await pulumiOf(context, { variables }).runOrFail(args));
   const versions = { before: deployedVersions(resources) ?? {}, after: target };
   const edited = settings.nodes.filter((node) => {

@@ -13,7 +13,7 @@ import { pulumiOf } from "../../deploy/nodes/programs";
 import type { UpgradeStep, UpgradeTarget } from "../../deploy/nodes/upgradeSteps";
 import { deprecatedApisIn } from "./deprecatedApis";
 import { type DrainForecast, forecastDrain, readDrainObjects } from "./drainForecast";
-import { wholeStack } from "./findings";
+import { onlyNodes } from "./findings";
 
 export async function healthRefusals(context: NodeContext): Promise<readonly string[]> {
   const problems = await healthProblems(context);
@@ -63,7 +63,7 @@ export async function otherChangeRefusals(
   targets: readonly string[],
 ): Promise<readonly string[]> {
   if (targets.length === 0) return [];
-  const { output } = await pulumiOf(context, wholeStack).run(["preview", ...targets]);
+  const { output } = await pulumiOf(context, onlyNodes).run(["preview", ...targets]);
   return otherChanges(context, output);
 }
 
