@@ -111,8 +111,9 @@ export async function requireRoomForClaims(context: Context, plan: Plan): Promis
     return former === undefined || roomOfClaim(claim).totalGiB > roomOfClaim(former).totalGiB;
   });
   const all = uniqueBy([...kept, ...growing], qualifiedName);
+  // The pack judges the claims of the plan alone, whose namespace a preview may not know.
   const missing = missingRooms(all.map(roomOfClaim), plannedAllowances(plan)).filter((room) =>
-    growing.some((claim) => isIn([room], claim)),
+    [growing, kept].every((claims) => claims.some((claim) => isIn([room], claim))),
   );
   if (missing.length === 0) return;
   const refused = growing.filter((claim) => isIn(missing, claim)).map(qualifiedName);
