@@ -61,6 +61,10 @@ export async function createClaim(
 const claimsOf = ({ claims, rebound = [] }: Recovery): readonly Manifest[] =>
   uniqueBy([...claims, ...rebound], ({ path }) => path);
 
+/** A chart can bring its own class of Hetzner's driver together with its claims. */
+const classesOfDisks = ({ rebound = [] }: Recovery): readonly string[] =>
+  rebound.map(({ object }) => roomOfClaim(object).storageClass).filter(Boolean);
+
 /** If the program has not created such a claim, it has left the stack file or the code. */
 const isOfProgram = ({ manager }: Manifest): boolean => manager === fieldManager;
 
@@ -78,7 +82,7 @@ export function makeRoomFor(
   const claims = claimsOf(recovery)
     .filter(({ object }) => namespace === undefined || namespaceOf(object) === namespace)
     .map((claim) => withStatedSize(context, fitted(claim, recovery.volumes)));
-  return makeRoom(context, claims);
+  return makeRoom(context, claims, classesOfDisks(recovery));
 }
 
 /**
@@ -89,7 +93,7 @@ export async function createUncoveredNamespaces(
   context: DataContext,
   recovery: Recovery,
 ): Promise<void> {
-  const classes = await hetznerClasses(context);
+  const classes = [...(await hetznerClasses(context)), ...classesOfDisks(recovery)];
   const covered = allowancesOf(context.settings).map(({ namespace }) => namespace);
   const names = claimsOf(recovery)
     .filter((claim) => !isOfProgram(claim))

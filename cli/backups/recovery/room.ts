@@ -1,4 +1,4 @@
-import { ApiError } from "../../../components/kubernetes/connection";
+import { ApiError, ignoreNotFound } from "../../../components/kubernetes/connection";
 import { mergeJson, objectAt } from "../../../config/base/json";
 import type {
   PersistentVolumeClaim,
@@ -15,6 +15,7 @@ import {
   allowanceQuotaName,
   allowancesIn,
   quotaKeys,
+  restoreSwitchNamespace,
 } from "../../../config/model/storage/allowanceQuota";
 import type { NamespaceRoom } from "../../../config/model/storage/allowances";
 import { groupBy } from "../../base/groupBy";
@@ -64,12 +65,17 @@ async function setLimits(cluster: Cluster, quota: ResourceQuota, hard: Limits): 
 }
 
 /** The label lets a namespace pass the admission policies that ask for its allowance. The quota still limits it. */
-const setLabel = (cluster: Cluster, namespace: string, value: "true" | null): Promise<void> =>
-  cluster.patch(
-    `/api/v1/namespaces/${namespace}`,
-    { metadata: { labels: { [allowanceLabel]: value } } },
-    { fieldManager: allowanceManager },
-  );
+async function setLabel(cluster: Cluster, namespace: string, value: "true" | null): Promise<void> {
+  const body = { metadata: { labels: { [allowanceLabel]: value } } };
+  await cluster
+    .patch(`/api/v1/namespaces/${namespace}`, body, { fieldManager: allowanceManager })
+    .catch(ignoreNotFound);
+}
+
+/** Until `releaseRoom`, the cluster accepts the classes of Hetzner and the quotas that the former one may have had. */
+export async function acceptOtherClasses({ cluster, settings }: Context): Promise<void> {
+  if (hasVendor(settings, "hetzner")) await setLabel(cluster, restoreSwitchNamespace, "true");
+}
 
 /** What claims of one class take of a quota. */
 function usageOf(storageClass: string, rooms: readonly NamespaceRoom[]): Record<string, number> {
@@ -156,11 +162,16 @@ const isRaised = (quota: ResourceQuota): boolean =>
  * namespace that does not exist yet gets no room.
  *
  * @param claims those that are to exist. A claim of the cluster with the same `uid` is the former one, and is deleted first
+ * @param formerClasses of Hetzner's driver, which the cluster may still lack
  * @returns whether a namespace lacked the room
  */
-export async function makeRoom(context: Context, claims: readonly Manifest[]): Promise<boolean> {
-  if (claims.length === 0) return false;
-  const classes = await hetznerClasses(context);
+export async function makeRoom(
+  context: Context,
+  claims: readonly Manifest[],
+  formerClasses: readonly string[] = [],
+): Promise<boolean> {
+  if (claims.length === 0 || !hasVendor(context.settings, "hetzner")) return false;
+  const classes = [...(await hetznerClasses(context)), ...formerClasses];
   const atHetzner = claims.filter(({ object }) =>
     classes.includes(roomOfClaim(object).storageClass),
   );

@@ -5,6 +5,7 @@ import {
   allowanceQuotaName,
   isFromAllowanceManager,
   quotaKeys,
+  restoreSwitchNamespace,
 } from "./allowanceQuota";
 import { hcloudStorageClass } from "./volumeClasses";
 
@@ -76,6 +77,8 @@ const ofClaims = {
 
 const stateEntry = `'. Fix: add the entry "' + variables.key + '" with count and totalGiB to ${key}, and deploy'`;
 
+const isOfTest = "variables.class.matches('^hybrid-(verify|scratch)-')";
+
 const claims = ({ classes, keys }: Allowed): AdmissionPolicy => ({
   ...ofClaims,
   name: "hybrid-hetzner-claims",
@@ -87,7 +90,7 @@ const claims = ({ classes, keys }: Allowed): AdmissionPolicy => ({
     },
     {
       // Also while such a class does not exist: the claim would wait for it.
-      when: "variables.class.matches('^hybrid-(verify|scratch)-')",
+      when: isOfTest,
       message: `'storageClassName: ' + variables.class + ' is reserved for the tests of hybrid. Fix: use another class'`,
     },
   ],
@@ -103,8 +106,8 @@ const claimClasses = ({ classes }: Allowed): AdmissionPolicy => ({
   },
   refusals: [
     {
-      // The class is older than the policies.
-      when: `!(${isAmong("variables.class", classes)})`,
+      // The class is older than the policies. No entry is the fix for that of a test.
+      when: `!(${isAmong("variables.class", classes)}) && !${isOfTest}`,
       message: `'the class ' + variables.class + ' creates volumes at Hetzner, and has no allowance' + ${stateEntry}`,
     },
     {
@@ -116,64 +119,71 @@ const claimClasses = ({ classes }: Allowed): AdmissionPolicy => ({
   ],
 });
 
-/** A claim can be older than its class, so the policies on claims are not enough. */
-const newClasses = ({ classes }: Allowed): AdmissionPolicy => ({
+const setsLimits = "(oldObject == null || dyn(object).?spec != dyn(oldObject).?spec)";
+
+/** What would bring volumes without an allowance. A restore brings back such objects of an older cluster. */
+const otherGrants = ({ classes }: Allowed): AdmissionPolicy => ({
   name: "hybrid-hetzner-classes",
-  resources: [{ group: "storage.k8s.io", resources: ["storageclasses"] }],
-  operations: ["CREATE"],
-  conditions: { isFromOthers: `!(${isFromAllowanceManager})` },
+  resources: [
+    { group: "storage.k8s.io", resources: ["storageclasses"] },
+    { group: "", resources: ["resourcequotas"] },
+  ],
+  forEach: { apiVersion: "v1", kind: "Namespace" },
+  conditions: {
+    isNoRestore: `params.metadata.name == '${restoreSwitchNamespace}' && !${hasLabel("params", allowanceLabel)}`,
+    isFromOthers: `!(${isFromAllowanceManager})`,
+  },
+  variables: { hard: "dyn(object).?spec.?hard.orValue({})" },
   refusals: [
     {
-      when: `object.provisioner == '${driver}' && !(${isAmong("object.metadata.name", classes)})`,
+      // A claim can be older than its class, so the policies on claims are not enough.
+      when: `request.kind.kind == 'StorageClass' && oldObject == null
+        && dyn(object).provisioner == '${driver}' && !(${isAmong("object.metadata.name", classes)})`,
       message: `'the class would create volumes at Hetzner, and has no allowance. Fix: use ${hcloudStorageClass}, or add the entry "<namespace>/'
         + object.metadata.name + '" to ${key}, and deploy'`,
+    },
+    {
+      // The API server takes any quota of a class for the one that it demands.
+      when: `request.kind.kind == 'ResourceQuota' && object.metadata.name != '${allowanceQuotaName}' && ${setsLimits}
+        && ${cel(classes.map((storageClass) => quotaKeys(storageClass).storage))}
+          .exists(name, name in variables.hard && quantity(variables.hard[name]).isGreaterThan(quantity('0')))`,
+      message: cel(
+        `hard: only ${key} can allow volumes at Hetzner. Fix: move the limit of this class to that key`,
+      ),
     },
   ],
 });
 
-function quotas({ classes }: Allowed): AdmissionPolicy {
-  const storageKeys = classes.map((storageClass) => quotaKeys(storageClass).storage);
-  return {
-    name: "hybrid-hetzner-quotas",
-    resources: [{ group: "", resources: ["resourcequotas", "namespaces"] }],
-    operations: ["CREATE", "UPDATE", "DELETE"],
-    conditions: { isFromOthers: `!(${isFromAllowanceManager})` },
-    variables: {
-      isQuota: "request.kind.kind == 'ResourceQuota'",
-      isAllowance: `variables.isQuota && (oldObject != null ? oldObject : object).metadata.name == '${allowanceQuotaName}'`,
-      setsLimits:
-        "variables.isQuota && object != null && (oldObject == null || object.?spec != oldObject.?spec)",
-      hard: "dyn(object).?spec.?hard.orValue({})",
+const quotas: AdmissionPolicy = {
+  name: "hybrid-hetzner-quotas",
+  resources: [{ group: "", resources: ["resourcequotas", "namespaces"] }],
+  operations: ["CREATE", "UPDATE", "DELETE"],
+  conditions: { isFromOthers: `!(${isFromAllowanceManager})` },
+  variables: {
+    isQuota: "request.kind.kind == 'ResourceQuota'",
+    isAllowance: `variables.isQuota && (oldObject != null ? oldObject : object).metadata.name == '${allowanceQuotaName}'`,
+  },
+  refusals: [
+    {
+      when: `variables.isAllowance && object != null && ${setsLimits}`,
+      message: cel(`this quota follows ${key}. Fix: change that key, and deploy`),
     },
-    refusals: [
-      {
-        when: "variables.isAllowance && variables.setsLimits",
-        message: cel(`this quota follows ${key}. Fix: change that key, and deploy`),
-      },
-      {
-        // A deletion has no field manager. Without its quota, a namespace gets no volume.
-        when: `variables.isAllowance && object == null && !has(namespaceObject.metadata.deletionTimestamp)
-          && !('system:masters' in request.userInfo.?groups.orValue([]))`,
-        message: cel(`this quota follows ${key}. Fix: remove the entry there, and deploy`),
-      },
-      {
-        // The API server takes any quota of a class for the one that it demands.
-        when: `variables.setsLimits && ${cel(storageKeys)}.exists(name, name in variables.hard && quantity(variables.hard[name]).isGreaterThan(quantity('0')))`,
-        message: cel(
-          `hard: only ${key} can allow volumes at Hetzner. Fix: move the limit of this class to that key`,
-        ),
-      },
-      {
-        when: `!variables.isQuota && object != null && ${hasLabel("object", allowanceLabel)}
-          && (oldObject == null || !${hasLabel("oldObject", allowanceLabel)})`,
-        message: cel(
-          `labels: ${allowanceLabel} is reserved for a restore. Fix: remove it, and use ${key}`,
-        ),
-      },
-    ],
-  };
-}
+    {
+      // A deletion has no field manager. Without its quota, a namespace gets no volume.
+      when: `variables.isAllowance && object == null && !has(namespaceObject.metadata.deletionTimestamp)
+        && !('system:masters' in request.userInfo.?groups.orValue([]))`,
+      message: cel(`this quota follows ${key}. Fix: remove the entry there, and deploy`),
+    },
+    {
+      when: `!variables.isQuota && object != null && ${hasLabel("object", allowanceLabel)}
+        && (oldObject == null || !${hasLabel("oldObject", allowanceLabel)})`,
+      message: cel(
+        `labels: ${allowanceLabel} is reserved for a restore. Fix: remove it, and use ${key}`,
+      ),
+    },
+  ],
+};
 
 /** Each admission policy, followed by its binding. */
 export const allowancePolicies = (allowed: Allowed): readonly PlannedObject[] =>
-  [claims, claimClasses, newClasses, quotas].flatMap((policy) => admissionPolicy(policy(allowed)));
+  [claims(allowed), claimClasses(allowed), otherGrants(allowed), quotas].flatMap(admissionPolicy);

@@ -18,6 +18,9 @@ export const isFromAllowanceManager = `'system:masters' in request.userInfo.?gro
 /** A restore puts it on a namespace whose claims the admission policies must not refuse. Only `allowanceManager` can. */
 export const allowanceLabel = "hybrid.cluster/hetzner-volumes";
 
+/** With the label on this namespace, the policies also accept each class of Hetzner, and each quota for one. */
+export const restoreSwitchNamespace = "kube-system";
+
 const allowancesAnnotation = "hybrid.cluster/allowances";
 
 /** The entries of a ResourceQuota for the claims of one class. */

@@ -314,6 +314,30 @@ describeWithControlPlane("the commands in a cluster with allowances", () => {
       expect((await uidsOf(rebound)).map(Boolean)).toEqual([true, true, true, false]);
       for (const name of ["chart", "late", "git"]) await expectStated(name);
     });
+
+    it("lets a chart have its undeclared class with a claim, and its own quota, only until its end", async () => {
+      const claim = manifestFor(claimOf("classy/data", 10, "of-chart"), "helm");
+      const namespaces = [manifestFor(namespaceNamed("classy"), "owner")];
+      const ownQuota = (name: string): JsonObject => ({
+        ...quotaFor("default"),
+        metadata: { namespace: "default", name },
+      });
+      await begin(recoveryOf({ isNewCluster: true, namespaces, rebound: [claim] }));
+      let runs = 0;
+      await finish(async () => {
+        runs += 1;
+        await sleep(1_500);
+        for (const object of [classOf("of-chart"), ownQuota("own")]) await send(object, "helm");
+        await sleep(200);
+        await apply(context, claim);
+      });
+      expect(runs).toBe(1);
+      await expectStated("classy");
+      for (const object of [classOf("further"), ownQuota("further")])
+        expect(await answerTo(object)).toContain("hybrid:hetznerVolumes");
+      for (const { path: own } of [claim, manifestFor(classOf("of-chart"), "")])
+        await context.cluster.remove(own);
+    });
   });
 
   it.each(["tested", "untested"])(
@@ -415,6 +439,8 @@ describeWithControlPlane("the commands in a cluster with allowances", () => {
         upContext(),
         planOf(claimOf("grown/former"), { count: 0, totalGiB: 0 }),
       );
+      // A preview without a cluster does not know the name of a new Namespace.
+      await requireRoomForClaims(upContext(), planOf(claimOf("[unknown]/new"), one));
     });
   });
 

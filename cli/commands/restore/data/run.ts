@@ -16,7 +16,7 @@ import {
   type Waiting,
 } from "../../../backups/loss/record";
 import { claimUncoveredDisks, makeRoomFor } from "../../../backups/recovery/claims";
-import { releaseRoom } from "../../../backups/recovery/room";
+import { acceptOtherClasses, releaseRoom } from "../../../backups/recovery/room";
 import type { MomentOptions } from "../../../backups/recovery/moments";
 import { LostFilesError } from "../../../backups/volumes/writeFiles";
 import { groupBy } from "../../../base/groupBy";
@@ -78,6 +78,7 @@ class DataRestore {
 
   public async run(): Promise<DataResult> {
     const { context, record } = this;
+    await acceptOtherClasses(context);
     // This run can still mend what has changed since the last one.
     await compareClaims(context, record, this.options.skipped);
     if (!record.isDataBack || record.recovery.volumes.length > 0) await this.#restoreAll();
