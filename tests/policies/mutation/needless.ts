@@ -43,6 +43,16 @@ const needless: readonly NeedlessRead[] = [
     why: "a GatewayClass has no volumes",
   },
   {
+    rule: /^(hetzner-volumes-|claims-per-site|claims-have)/,
+    kind: /^kubernetes:helm\.sh\/v3:Release inputs namespace$/,
+    why: "the volumes of these charts are not at Hetzner, so they need no allowance",
+  },
+  {
+    rule: /./,
+    kind: /^kubernetes:core\/v1:ConfigMap inputs (apiVersion|kind|metadata\.annotations(\..+)?)$/,
+    why: "only the search for unknown names passes over them",
+  },
+  {
     rule: /^secrets-come-from-components$/,
     kind: /^kubernetes:core\/v1:Secret inputs (data|stringData)/,
     why: "an unknown value comes from a resource, not from the sources",
