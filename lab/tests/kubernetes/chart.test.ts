@@ -44,5 +44,5 @@ it("replaces a chart that cannot be downloaded by a note with the reason", async
     metadata: { namespace: "web", labels: { [notSimulatedLabel]: "true" } },
     data: { chart: "web" },
   });
-  expect(JSON.stringify(note)).toContain("connection refused");
+  expect(JSON.stringify(note)).toContain("ECONNREFUSED");
 });
