@@ -1,6 +1,6 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Connection } from "../../../components/kubernetes/connection";
-import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
-import { messageOf } from "../../../config/base/messageOf";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/base/json";
 import { isReady, uidOf } from "../../../lab/kubernetes/apiObject";
 
 /** A terminating pod can still have the condition `Ready`. */
@@ -23,29 +23,47 @@ export async function readyPodsDuring(
   const labelSelector = Object.entries(labels)
     .map((label) => label.join("="))
     .join();
-  const list = await api.ask({ method: "GET", path, query: { labelSelector } });
-  const ready = new Set(objectsAt(list, "items").filter(serves).map(uidOf));
-  const counts = [ready.size];
+  const counts: number[] = [];
   const ending = new AbortController();
-  const follow = async (): Promise<string> => {
-    const resourceVersion = textAt(list, "metadata", "resourceVersion");
+  const note = (count: number): void => {
+    if (count !== counts.at(-1)) counts.push(count);
+  };
+  const list = (): Promise<Json> => api.ask({ method: "GET", path, query: { labelSelector } });
+  let failure: string | undefined;
+  let isWatching = false;
+  const follow = async (listed: Json): Promise<void> => {
+    const ready = new Set(objectsAt(listed, "items").filter(serves).map(uidOf));
+    note(ready.size);
+    isWatching = true;
+    const resourceVersion = textAt(listed, "metadata", "resourceVersion");
     const query = { labelSelector, resourceVersion, watch: "true", timeoutSeconds: "86400" };
     for await (const line of api.lines(path, query, ending.signal)) {
       const { type, object } = JSON.parse(line) as { type: string; object: JsonObject };
-      if (type === "ERROR") return textAt(object, "message");
+      if (type === "ERROR") {
+        failure = textAt(object, "message");
+        return;
+      }
       if (type !== "DELETED" && serves(object)) ready.add(uidOf(object));
       else ready.delete(uidOf(object));
-      if (ready.size !== counts.at(-1)) counts.push(ready.size);
+      note(ready.size);
     }
-    return "the API server closed it";
   };
-  let failure: string | undefined;
-  void follow()
-    .catch(messageOf)
-    .then((reason) => (failure = reason));
+  // The lab's only API server restarts for a new admission configuration. No pod changes while it is down.
+  const followAcrossRestarts = async (first: Json): Promise<void> => {
+    await follow(first).catch(() => undefined);
+    while (failure === undefined && !ending.signal.aborted) {
+      isWatching = false;
+      await sleep(100);
+      await list()
+        .then(follow)
+        .catch(() => undefined);
+    }
+  };
+  void followAcrossRestarts(await list());
   try {
     await work();
-    if (failure !== undefined) throw new Error(`the watch of ${path} ended early: ${failure}`);
+    const reason = failure ?? (isWatching ? undefined : "the API server did not return");
+    if (reason !== undefined) throw new Error(`the watch of ${path} ended early: ${reason}`);
     return counts;
   } finally {
     ending.abort();

@@ -1,3 +1,4 @@
+import { EventEmitter, once } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { JsonObject } from "../../../config/base/json";
 import { readyPodsDuring } from "../../grounds/cluster/readyPods";
@@ -30,4 +31,20 @@ it("reports a moment in which all pods are deleted, terminating or not ready", a
 
 it("fails if the watch ends before the work", async () => {
   await expect(countsOf(["ERROR", { message: "too old" }])).rejects.toThrow("ended early: too old");
+});
+
+it("goes on after a restart of the API server", async () => {
+  let starts = 0;
+  const events = new EventEmitter();
+  const api = {
+    ask: () => Promise.resolve({ items: [pod("a"), pod("b")] }),
+    async *lines(): AsyncGenerator<string> {
+      starts += 1;
+      if (starts === 1) throw new Error("aborted");
+      yield JSON.stringify({ type: "DELETED", object: pod("a") });
+      events.emit("seen");
+      await new Promise(() => undefined);
+    },
+  };
+  expect(await readyPodsDuring(api, "dns", {}, () => once(events, "seen"))).toEqual([2, 1]);
 });
