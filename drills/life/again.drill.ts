@@ -1,3 +1,4 @@
+import { orderLabels } from "../../config/model/cost/serverOrder";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { setFirewallRules } from "../../simulation/hetzner/firewalls";
 import { updateServer } from "../../simulation/hetzner/servers";
@@ -10,10 +11,14 @@ import type { DrillContext } from "../harness/drill";
 
 const vmIds = { worker: 2_201, gpu: 2_202 };
 
+/** Only that label has the day of a server's creation, so no deployment can bring it back. */
+const withoutCreation = (labels: Readonly<Record<string, string>>): unknown =>
+  Object.fromEntries(Object.entries(labels).filter(([key]) => key !== orderLabels.created));
+
 /** What somebody may change by hand at the vendors. */
 const settingsAt = (world: Store): unknown => [
   new HetznerCloud(world).all("firewall").map(({ rules }) => rules),
-  new HetznerCloud(world).all("server").map(({ labels }) => labels),
+  new HetznerCloud(world).all("server").map(({ labels }) => withoutCreation(labels)),
   new ProxmoxCluster(world).all("vm").map(({ config, status }) => [config, status]),
 ];
 
