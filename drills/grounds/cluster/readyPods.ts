@@ -30,11 +30,11 @@ export async function readyPodsDuring(
   };
   const list = (): Promise<Json> => api.ask({ method: "GET", path, query: { labelSelector } });
   let failure: string | undefined;
-  let isWatching = false;
+  const watch = { isOpen: false };
   const follow = async (listed: Json): Promise<void> => {
     const ready = new Set(objectsAt(listed, "items").filter(serves).map(uidOf));
     note(ready.size);
-    isWatching = true;
+    watch.isOpen = true;
     const resourceVersion = textAt(listed, "metadata", "resourceVersion");
     const query = { labelSelector, resourceVersion, watch: "true", timeoutSeconds: "86400" };
     for await (const line of api.lines(path, query, ending.signal)) {
@@ -52,7 +52,7 @@ export async function readyPodsDuring(
   const followAcrossRestarts = async (first: Json): Promise<void> => {
     await follow(first).catch(() => undefined);
     while (failure === undefined && !ending.signal.aborted) {
-      isWatching = false;
+      watch.isOpen = false;
       await sleep(100);
       await list()
         .then(follow)
@@ -62,7 +62,7 @@ export async function readyPodsDuring(
   void followAcrossRestarts(await list());
   try {
     await work();
-    const reason = failure ?? (isWatching ? undefined : "the API server did not return");
+    const reason = failure ?? (watch.isOpen ? undefined : "the API server did not return");
     if (reason !== undefined) throw new Error(`the watch of ${path} ended early: ${reason}`);
     return counts;
   } finally {
