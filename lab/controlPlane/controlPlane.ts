@@ -73,10 +73,15 @@ export class ControlPlane {
     this.#processes = processes;
   }
 
-  /** Prepares keys, data directory and command lines; `becomeReady` starts the programs. */
+  /**
+   * Prepares keys, data directory and command lines; `becomeReady` starts the programs.
+   *
+   * @param replaced a stopped control plane. The same cluster keeps its ports, so that its clients find it again.
+   */
   public static async start(
     cluster: DesiredCluster,
     { directory, timing, onExit, apiServerFlags }: ControlPlaneOptions,
+    replaced?: ControlPlane,
   ): Promise<ControlPlane> {
     const id = idOf(cluster);
     const etcdDirectory = etcdDirectoryOf(directory, cluster);
@@ -86,10 +91,10 @@ export class ControlPlane {
     mkdirSync(etcdDirectory, { recursive: true, mode: 0o700 });
     mkdirSync(path.join(directory, "log"), { recursive: true, mode: 0o700 });
     const [api = 0, etcdClient = 0, etcdPeer = 0] = await freePorts(3);
-    const ports = { api, etcdClient, etcdPeer };
+    const ports = replaced?.id === id ? replaced.ports : { api, etcdClient, etcdPeer };
     const { machineSecrets, serviceCidr, podCidr, serviceAccountIssuer = defaultIssuer } = cluster;
     const pki = new Pki(path.join(directory, "pki"));
-    await pki.write(machineSecrets, serviceCidr, api, cluster.admissionPlugins);
+    await pki.write(machineSecrets, serviceCidr, ports.api, cluster.admissionPlugins);
     const args = programArguments({
       pki,
       ports,

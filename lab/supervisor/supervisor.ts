@@ -138,9 +138,8 @@ export class Supervisor {
       this.#phase = cluster === undefined ? "idle" : "noQuorum";
       return;
     }
-    if (this.#controlPlane && !isSameCluster(this.#controlPlane, cluster)) {
-      await this.#stopControlPlane();
-    }
+    const former = this.#controlPlane;
+    if (former && !isSameCluster(former, cluster)) await this.#stopControlPlane();
     const { directory, say, timingProfile, runOperators, changes } = this.#options;
     const timing = timings[timingProfile];
     try {
@@ -150,7 +149,8 @@ export class Supervisor {
           say(event);
           changes.notify();
         };
-        this.#controlPlane = await ControlPlane.start(cluster, { directory, timing, onExit });
+        const options = { directory, timing, onExit };
+        this.#controlPlane = await ControlPlane.start(cluster, options, former);
         this.#writeStatus([]);
       } else if (this.#running !== undefined) {
         this.#controlPlane.restartExited();
