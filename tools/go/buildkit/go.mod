@@ -1,6 +1,6 @@
 module hybrid.cluster/tools/buildkit
 
-go 1.26.4
+go 1.27.0
 
 tool (
 	github.com/moby/buildkit/cmd/buildctl

@@ -1,6 +1,6 @@
 module hybrid.cluster/tools/composition-function
 
-go 1.26.11
+go 1.27.0
 
 tool github.com/crossplane-contrib/function-go-templating
 

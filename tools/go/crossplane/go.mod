@@ -1,6 +1,6 @@
 module hybrid.cluster/tools/crossplane
 
-go 1.26.4
+go 1.27.0
 
 tool github.com/crossplane/crossplane/v2/cmd/crossplane
 

@@ -1,6 +1,6 @@
 module hybrid.cluster/tools/external-dns
 
-go 1.26.6
+go 1.27.0
 
 tool sigs.k8s.io/external-dns
 

@@ -1,6 +1,6 @@
 module hybrid.cluster/tools/gator
 
-go 1.26.4
+go 1.27.0
 
 tool (
 	github.com/open-policy-agent/gatekeeper/v3

@@ -1,6 +1,6 @@
 module hybrid.cluster/tools/helm
 
-go 1.26.6
+go 1.27.0
 
 // The line that the Kubernetes provider has built in: what it installs, this one installs alike.
 tool helm.sh/helm/v3/cmd/helm

@@ -1,6 +1,6 @@
 module hybrid.cluster/tools/knative
 
-go 1.26.4
+go 1.27.0
 
 tool (
 	knative.dev/eventing/cmd/broker/filter

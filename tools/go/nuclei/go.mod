@@ -1,6 +1,6 @@
 module hybrid.cluster/tools/nuclei
 
-go 1.26.0
+go 1.27.0
 
 require github.com/projectdiscovery/nuclei/v3 v3.10.0
 

@@ -1,6 +1,6 @@
 module hybrid.cluster/tools/object-store
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/johannesboyne/gofakes3/cmd/gofakes3
 

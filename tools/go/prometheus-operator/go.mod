@@ -1,6 +1,6 @@
 module hybrid.cluster/tools/prometheus-operator
 
-go 1.26.4
+go 1.27.0
 
 require (
 	cel.dev/expr v0.25.2 // indirect

@@ -1,6 +1,6 @@
 module hybrid.cluster/tools/prometheus
 
-go 1.26.7
+go 1.27.0
 
 // A module of its own, so that Prometheus has the libraries of its release, and changes none of the collector.
 

@@ -1,6 +1,6 @@
 module hybrid.cluster/tools/providers
 
-go 1.26.4
+go 1.27.0
 
 // Shared libraries are newer than those of the bridge. Use `go mod tidy -e`:
 // packages of the bridge that no plugin needs do not resolve with them.

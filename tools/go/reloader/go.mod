@@ -1,6 +1,6 @@
 module hybrid.cluster/tools/reloader
 
-go 1.26.8
+go 1.27.0
 
 // Reloader keeps its own versions of the libraries, which are older than those of tools/go/controllers.
 

@@ -1,6 +1,6 @@
 module hybrid.cluster/tools/sealed-secrets
 
-go 1.26.8
+go 1.27.0
 
 // Sealed Secrets needs newer libraries than tools/go/controllers. Those of Kubernetes are the ones of tools/go/helm.
 

@@ -1,6 +1,6 @@
 module hybrid.cluster/tools/secrets-store-csi
 
-go 1.26.8
+go 1.27.0
 
 // The driver has the libraries of its release, which are older than those of tools/go/controllers.
 

@@ -1,6 +1,6 @@
 module hybrid.cluster/tools/talos-config
 
-go 1.26.6
+go 1.27.0
 
 // The release that validates and generates what our nodes run.
 require github.com/siderolabs/talos/pkg/machinery v1.13.9

@@ -1,6 +1,6 @@
 module hybrid.cluster/tools/talos-node
 
-go 1.26.6
+go 1.27.0
 
 tool (
 	github.com/siderolabs/talos/internal/app/init

@@ -1,6 +1,6 @@
 module hybrid.cluster/tools/vault
 
-go 1.26.6
+go 1.27.0
 
 // Releases 1.20 and 1.21 do not build this way.
 tool github.com/hashicorp/vault

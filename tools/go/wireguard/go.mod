@@ -1,6 +1,6 @@
 module hybrid.cluster/tools/wireguard
 
-go 1.26.6
+go 1.27.0
 
 // WireGuard in user space: the drills need it where the kernel has no module.
 tool golang.zx2c4.com/wireguard
