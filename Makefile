@@ -169,7 +169,7 @@ NPM_INSTALL := npm install --no-save --include=dev --ignore-scripts --no-audit -
 
 $(PACKAGES): package.json package-lock.json | requirements
 	@$(STEP) npm "installing packages" "$(AGAIN)" $(NPM_INSTALL)
-	@$(STEP) npm-node "installing Node 24 for the project" "$(AGAIN)" tools/scripts/projectNode.sh
+	@$(STEP) npm-node "installing Node 26 for the project" "$(AGAIN)" tools/scripts/projectNode.sh
 	@ln -sfn ../../hybrid node_modules/.bin/hybrid
 	@touch $@
 

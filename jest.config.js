@@ -19,7 +19,7 @@ if (hasSpareMemory) process.execArgv.push(...largeHeap);
 
 /** Packages that have only ES modules. Jest must transform them. */
 const modules =
-  "age-encryption|commander|@noble|@scure|@clack|sisteransi|fast-(string-[a-z-]+|wrap-ansi)";
+  "age-encryption|commander|fast-check|pure-rand|@peculiar|asn1js|socks-proxy-agent|agent-base|@noble|@scure|@clack|sisteransi|fast-(string-[a-z-]+|wrap-ansi)";
 
 const swc = "<rootDir>/tests/jest/transformer.js";
 

@@ -28,7 +28,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: "24"
+          node-version: "26"
           cache: npm
       # The runner's Pulumi would replace the pinned one.
       - run: sudo rm -f /usr/local/bin/pulumi*
@@ -46,7 +46,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: "24"
+          node-version: "26"
           cache: npm
       - run: sudo rm -f /usr/local/bin/pulumi*
       - run: sudo tools/scripts/packages.sh official

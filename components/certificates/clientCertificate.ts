@@ -59,11 +59,12 @@ export async function clientCertificate(
         new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.clientAuth]),
       ],
     },
-    await deterministicCrypto(authorityKeyPem),
+    // With a serial number and the bytes of the public key, the generator only signs.
+    (await deterministicCrypto(authorityKeyPem)) as Crypto,
   );
   return {
     authorityPem,
     certificatePem: certificate.toString("pem"),
-    privateKeyPem: privateKey.export({ format: "pem", type: "pkcs8" }).toString(),
+    privateKeyPem: privateKey.export({ format: "pem", type: "pkcs8" }),
   };
 }

@@ -41,7 +41,7 @@ export const servicesMountOf = ({ external }: Settings["vault"]): string =>
 
 /** The public key for the tokens of service accounts in PEM, from the private key as Talos stores it. */
 export const serviceAccountPublicKey = (base64: string): string =>
-  createPublicKey(Buffer.from(base64, "base64")).export({ type: "spki", format: "pem" }).toString();
+  createPublicKey(Buffer.from(base64, "base64")).export({ type: "spki", format: "pem" });
 
 /**
  * The shell script that configures an external OpenBao for this cluster. It contains no secret.

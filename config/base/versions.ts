@@ -101,11 +101,10 @@ export function minorDistance(from: string, to: string): number {
   return 1_000 * (next.major - old.major) + next.minor - old.minor;
 }
 
-/** The versions of Node.js that run hybrid. An older one only installs it. `tools/scripts/nodeVersion.sh` has the same range. */
+/** The versions of Node.js that run hybrid. `tools/scripts/nodeVersion.sh` has the same range. */
 export const supportedNode = {
-  text: "22.21, 24.5 or newer",
-  includes: (release: string): boolean =>
-    !isOlder(release, parseVersion(release).major === 22 ? "22.21" : "24.5"),
+  text: "26 or newer",
+  includes: (release: string): boolean => !isOlder(release, "26.0"),
 } as const;
 
 /** The tag of an image, without its digest; empty if it has none. */

@@ -59,7 +59,7 @@ export const withChosenNpm = (directory: string, PATH = ""): string =>
 const npmPrograms = (directory: string): string =>
   path.join(directory, "npm", "node_modules", ".bin");
 
-/** Installs the chosen npm from the registry, with this Node beside it: npm 12 does not support Node 20. */
+/** Installs the chosen npm from the registry, with this Node beside it. */
 export async function installChosenNpm(directory: string): Promise<void> {
   if (chosenNpmVersion === "") return;
   const prefix = path.join(directory, "npm");

@@ -177,7 +177,7 @@ describe("the logs of a failure", () => {
     encodedInState: "Hq7encodedValue",
     inCluster: "Wm5clusterOnlyValue",
   };
-  const unknown = ["AGE-SECRET-KEY-1QQPZ", "eyJhbGc.eyJzdWI.c2ln", base64(String(pem))];
+  const unknown = ["AGE-SECRET-KEY-1QQPZ", "eyJhbGc.eyJzdWI.c2ln", base64(pem)];
   const kept = [
     "home-assistant",
     "10.53.0.10",
@@ -234,13 +234,7 @@ describe("the logs of a failure", () => {
     await owner.writeLogs(path.join(logs, "official"), { console: printed });
     const names = ["cluster", "commands", "console", "engine"].map((one) => `official-${one}.log`);
     expect(readdirSync(logs)).toEqual(names);
-    const secrets = [
-      ...Object.values(planted),
-      ...unknown,
-      String(pem).split("\n")[1] ?? "",
-      "Rt9",
-      "Lp2",
-    ];
+    const secrets = [...Object.values(planted), ...unknown, pem.split("\n")[1] ?? "", "Rt9", "Lp2"];
     for (const text of names.map((name) => readFileSync(path.join(logs, name), "utf8")))
       expect([...secrets, ...kept].filter((one) => text.includes(one))).toEqual(kept);
   });

@@ -17,7 +17,7 @@ export function deployKeyOf(seed: string): DeployKey {
   const point = createPublicKey(key).export({ format: "der", type: "spki" }).subarray(-32);
   const wire = Buffer.concat([Buffer.from("\0\0\0\x0bssh-ed25519\0\0\0\x20"), point]);
   return {
-    privateKey: key.export({ format: "pem", type: "pkcs8" }).toString(),
+    privateKey: key.export({ format: "pem", type: "pkcs8" }),
     publicKey: `ssh-ed25519 ${wire.toString("base64")}`,
   };
 }

@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
-import { create } from "tar";
+import { createSync } from "tar";
 import { stringify } from "yaml";
 import { upgradeVariable } from "../../config/base/pulumi/repairRun";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
@@ -38,7 +38,7 @@ let host = "";
 function archiveOf(files: Readonly<Record<string, string | Buffer>>): Buffer {
   const folder = writeFolder(directory, files);
   const file = `${folder}.tgz`;
-  create({ file, cwd: directory, gzip: true, sync: true }, [path.basename(folder)]);
+  createSync({ file, cwd: directory, gzip: true }, [path.basename(folder)]);
   return readFileSync(file);
 }
 

@@ -134,7 +134,7 @@ export function serveMachineApi(
     requestCert: credentials.ca !== undefined,
     rejectUnauthorized: true,
   });
-  server.on("stream", (stream, headers) => {
+  server.on("stream", (stream: http2.ServerHttp2Stream, headers) => {
     stream.on("error", () => undefined); // the client disconnected
     void respond(stream, handle(stream, headers, address, members, operations));
   });

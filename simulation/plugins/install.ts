@@ -14,7 +14,7 @@ import { program } from "../../config/base/root";
 
 const shellQuoted = (word: string): string => `'${word.replaceAll("'", String.raw`'\''`)}'`;
 
-/** The plugins need Node 22, which the project installs for itself. */
+/** The plugins need Node 26, which the project installs for itself. */
 function nodeProgram(): string {
   const places = require.resolve.paths("node") ?? [];
   const own = places.map((place) => path.join(place, "node", "bin", "node")).find(existsSync);

@@ -79,7 +79,7 @@ it("refuses what the controller cannot read", async () => {
       `set ${key}`,
       first.certificate,
       first.key,
-      value.toString(),
+      value,
     );
     expect([code, stderr, stored.size]).toEqual([
       2,

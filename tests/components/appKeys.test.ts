@@ -95,11 +95,11 @@ describe("secrets", () => {
   });
 });
 
-it("a template keeps any text and any value as it is", () => {
+it("a template keeps any text and any value as it is", async () => {
   const directory = mkdtempSync(path.join(tmpdir(), "templates-"));
   const text = fc.string({ unit: fc.constantFrom(...Array.from("'\"\\`$%s}{\n\r\t\u0001 é.-n")) });
   try {
-    fc.assert(
+    await fc.assert(
       fc.property(text, text, (literal, VALUE) => {
         const templates = { "/plain": `${literal} $(VALUE)`, "/json": '"$(VALUE|json)"' };
         const script =

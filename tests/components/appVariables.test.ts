@@ -53,8 +53,8 @@ describe("variables, commands and arguments", () => {
 
   const texts = fc.string({ unit: fc.constantFrom("$", "$", "$", "(", ")", "x", "é") });
 
-  it("reach the container as typed, or get a warning", () => {
-    fc.assert(
+  it("reach the container as typed, or get a warning", async () => {
+    await fc.assert(
       fc.property(texts, (text) => {
         const warnings = dollarWarnings(completeAppIn({}, { ...base, env: { VALUE: text } }), []);
         expect(expandVariables(escapeDollars(text), defined) === text).toBe(warnings.length === 0);
@@ -62,8 +62,8 @@ describe("variables, commands and arguments", () => {
     );
   });
 
-  it("keep their text in the pod if they escape each '$$' and '$('", () => {
-    fc.assert(
+  it("keep their text in the pod if they escape each '$$' and '$('", async () => {
+    await fc.assert(
       fc.property(texts, (literal) => {
         const text = literal.replaceAll(/\$\$|\$\(/g, (one) => (one === "$$" ? "$$$$" : "$$("));
         expect(escapeDollars(text)).toBe(text);

@@ -75,7 +75,7 @@ describe("the secrets of the program", () => {
 
     it("are not in clear in inputs, outputs or messages", async () => {
       await fc.assert(
-        fc.asyncProperty(plantedFor(keys), plantedFor(generatedNames), async (given, generated) => {
+        fc.property(plantedFor(keys), plantedFor(generatedNames), async (given, generated) => {
           const { requests, printed } = await runOf(sections, given, generated);
           const signing = await signingKeys();
           const search = new Search(searchedFor({ ...given, ...generated, ...signing }));
@@ -93,8 +93,8 @@ describe("the secrets of the program", () => {
       );
     });
 
-    it("are in no rendered file", () => {
-      fc.assert(
+    it("are in no rendered file", async () => {
+      await fc.assert(
         fc.property(plantedFor(keys), (given) => {
           const secrets = Object.entries(given).map(([key, { text }]) => [
             `hybrid:${key}`,
@@ -112,8 +112,8 @@ describe("the secrets of the program", () => {
 
   it("are not in inputs or outputs of components, except the administrator's files", async () => {
     const [overrides = {}] = Object.values(stacksWithSecrets);
-    const [given = {}] = fc.sample(plantedFor(requiredSecretKeys(overrides)), 1);
-    const [generated = {}] = fc.sample(plantedFor(generatedNames), 1);
+    const [given = {}] = await fc.sample(plantedFor(requiredSecretKeys(overrides)), { numRuns: 1 });
+    const [generated = {}] = await fc.sample(plantedFor(generatedNames), { numRuns: 1 });
     const { requests } = await runOf(stackSections(overrides), given, generated);
     const marked = requests
       .filter(({ custom }) => !custom)

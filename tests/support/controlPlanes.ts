@@ -85,7 +85,7 @@ const memberId = (name: string): string =>
 export const tls = ({ certificatePem, privateKeyPem }: CertificateAuthority) => ({
   ca: certificatePem,
   cert: certificatePem,
-  key: readPrivateKey(privateKeyPem).export({ format: "pem", type: "pkcs8" }).toString(),
+  key: readPrivateKey(privateKeyPem).export({ format: "pem", type: "pkcs8" }),
   requestCert: true,
   rejectUnauthorized: true,
 });

@@ -47,7 +47,7 @@ const generatedTexts: Readonly<Record<string, string>> = {
   // The pack searches the sources for the value of each Secret.
   password: "generated-password",
   // The program derives its public key.
-  "key of k8sServiceaccount": btoa(String(privateKey.export({ type: "sec1", format: "pem" }))),
+  "key of k8sServiceaccount": btoa(privateKey.export({ type: "sec1", format: "pem" })),
 };
 
 /** Mocks of all providers, for one run of the whole program. */

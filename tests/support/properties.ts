@@ -1,5 +1,5 @@
 // oxlint-disable-next-line no-restricted-imports -- this is where it is set up
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /**
  * `make test` uses a fixed seed, so that property tests are reproducible. `make soak` runs 30 times as many

@@ -124,7 +124,7 @@ describe("package.json", () => {
       });
       const file = path.join(root, `${source}.ts`);
       expect([
-        typesOf(path.join(root, "custom/index.ts"), { ...options, baseUrl: root }),
+        typesOf(path.join(root, "custom/index.ts"), { ...options, pathsBasePath: root }),
         stdout.trim(),
         path.normalize(require.resolve(name)),
       ]).toEqual([file, file, file]);
@@ -181,21 +181,18 @@ describe("the command of the package", () => {
   }
 
   it("prefers the Node of the project, also for the programs that it starts", () => {
-    write("node_modules/node/bin/node", fakeNode("own", "v24.0.0"));
+    write("node_modules/node/bin/node", fakeNode("own", "v26.0.0"));
     expect(hybrid("v20.20.2").output).toBe(
       `own|cli/main.ts|two words|${directory}/node_modules/node/bin`,
     );
   });
 
-  it.each(["v22.21.0", "v24.5.0", "v24.10.0", "v100.0.0"])(
-    "otherwise runs with Node %s",
-    (version) => {
-      expect(hybrid(version).output).toContain("system|cli/main.ts|two words");
-      expect(supportedNode.includes(version)).toBe(true);
-    },
-  );
+  it.each(["v26.0.0", "v27.1.0", "v100.0.0"])("otherwise runs with Node %s", (version) => {
+    expect(hybrid(version).output).toContain("system|cli/main.ts|two words");
+    expect(supportedNode.includes(version)).toBe(true);
+  });
 
-  it.each(["v18.19.0", "v20.20.2", "v22.2.0", "v22.13.0", "v22.20.0", "v23.11.0", "v24.4.1"])(
+  it.each(["v8.17.0", "v18.19.0", "v20.20.2", "v24.24.0", "v25.9.0"])(
     "refuses Node %s",
     (version) => {
       const { status, output } = hybrid(version);

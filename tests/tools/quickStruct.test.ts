@@ -32,7 +32,7 @@ it("compares two implementations", () => {
   expect(ours).not.toBe(theirs);
 });
 
-it("gives the values and the bytes of the library, in any order of the received keys", () => {
+it("gives the values and the bytes of the library, in any order of the received keys", async () => {
   const objects = fc.dictionary(fc.string(), fc.jsonValue({ stringUnit: "binary" }));
   const edges = {
     "": "",
@@ -50,7 +50,7 @@ it("gives the values and the bytes of the library, in any order of the received 
       viewsOf(Library.deserializeBinary(bytes)),
     );
   });
-  fc.assert(property, { examples: [[edges], [{}]] });
+  await fc.assert(property, { examples: [[edges], [{}]] });
 });
 
 it("keeps a change by the library's methods", () => {

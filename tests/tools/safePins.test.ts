@@ -49,7 +49,7 @@ it.each([
   [[completeWord, "sta"], false],
 ])("runs %j with an old Node.js, and warns: %s", (words, warns) => {
   const old =
-    'data:text/javascript,Object.defineProperty(process.versions,"node",{value:"24.21.0"})';
+    'data:text/javascript,Object.defineProperty(process.versions,"node",{value:"26.12.0"})';
   const { status, stdout, stderr } = spawnSync(
     process.execPath,
     ["--import", old, "start.js", "cli/main.ts", ...words],
@@ -58,6 +58,6 @@ it.each([
   expect(status).toBe(0);
   expect(stdout).not.toContain("vulnerabilities");
   expect(stderr).toMatch(
-    warns ? /^warning: node: 24\.21\.0 .*\n {2}Fix: install Node\.js 24\.22\.3/ : /^$/,
+    warns ? /^warning: node: 26\.12\.0 .*\n {2}Fix: install Node\.js 26\.13\.1/ : /^$/,
   );
 });

@@ -24,7 +24,7 @@ function unreachableHosts(file: string): readonly string[] {
 
 /** How to get a tool without a download of its release. */
 function otherSourceOf({ name, source, wheel }: Tool): string {
-  if (source) return `install Go 1.26 or newer, which builds ${name}`;
+  if (source) return `install Go 1.27 or newer, which builds ${name}`;
   return wheel ? "install Python 3 with pip" : `install ${name} on PATH`;
 }
 

@@ -66,7 +66,7 @@ function requiredTools({ settings, stack }: CheckContext, talos: string): readon
       required: supportedNode.text,
       isSupported: supportedNode.includes,
       advisoryOf: nodeAdvisory,
-      fix: `install the newest Node.js 24, or: ${onPath}`,
+      fix: `install the newest Node.js 26, or: ${onPath}`,
     },
     {
       ...fromVersion("pulumi", oldestEngine, "version"),

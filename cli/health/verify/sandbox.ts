@@ -136,7 +136,9 @@ export class Sandbox {
   public connect(pod: string, host: string, port: string): Duplex {
     const [readable, writable] = [new PassThrough(), new PassThrough()];
     const closed = new AbortController();
-    const connection = Duplex.from({ readable, writable }).on("close", () => {
+    // Node takes a pair of its own streams, but its types know only a pair of web streams.
+    const pair = { readable, writable } as unknown as Parameters<typeof Duplex.from>[0];
+    const connection = Duplex.from(pair).on("close", () => {
       closed.abort();
     });
     const netcat = ["nc", "-w", "10", host, port];

@@ -15,7 +15,7 @@ export async function generateSealingKeys({
   sealingBits,
 }: Pick<KeyMaker, "sealingBits">): Promise<SealingKeys> {
   const { privateKey } = await promisify(generateKeyPair)("rsa", { modulusLength: sealingBits });
-  const sealingPrivateKey = privateKey.export({ type: "pkcs8", format: "pem" }).toString();
+  const sealingPrivateKey = privateKey.export({ type: "pkcs8", format: "pem" });
   const now = Date.now();
   const sealingCertificate = await sealingCertificateOf(sealingPrivateKey, {
     notBefore: new Date(now),

@@ -2,7 +2,7 @@ variables:
   STACK: main
 
 preview:
-  image: node:24-bookworm
+  image: node:26-bookworm
   # A runner of gitlab.com. Never run the code of a fork on a runner that reaches your cluster.
   tags: [saas-linux-small-amd64]
   rules:

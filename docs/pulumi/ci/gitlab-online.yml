@@ -4,7 +4,7 @@ variables:
 # Give the variables of README.md the environment scope `cluster`, so that the job `fork` lacks them.
 # Optional: GITHUB_TOKEN, for the plugins that Pulumi downloads through GitHub's API.
 preview:
-  image: node:24-bookworm
+  image: node:26-bookworm
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event" && $CI_MERGE_REQUEST_SOURCE_PROJECT_ID == $CI_MERGE_REQUEST_PROJECT_ID
   environment: { name: cluster, action: verify }
@@ -29,7 +29,7 @@ preview:
       "$CI_API_V4_URL/projects/$CI_PROJECT_ID/merge_requests/$CI_MERGE_REQUEST_IID/notes"
 
 fork:
-  image: node:24-bookworm
+  image: node:26-bookworm
   # A runner of gitlab.com. Never run the code of a fork on a runner that reaches your cluster.
   tags: [saas-linux-small-amd64]
   rules:

@@ -5,7 +5,7 @@ variables:
 # Give the variables of README.md the environment scope `cluster`.
 # Optional: GITHUB_TOKEN, for the plugins that Pulumi downloads through GitHub's API.
 .state:
-  image: node:24-bookworm
+  image: node:26-bookworm
   # The runner reaches the home LAN and ports 6443 and 50000 of every node.
   tags: [home]
   # One job at a time; the others wait.

@@ -69,7 +69,7 @@ export async function packReleases(signer: SignedCertificate): Promise<Releases>
   const env = {
     HOME: home,
     NUCLEI_USER_CERTIFICATE: signer.certificatePem,
-    NUCLEI_USER_PRIVATE_KEY: key.toString(),
+    NUCLEI_USER_PRIVATE_KEY: key,
   };
   const args = ["-sign", "-templates", templates, "-disable-update-check", "-no-stdin"];
   await outputOf(programOf("nuclei"), args, { env });

@@ -197,7 +197,7 @@ describeWithKubectl("a real API server with the definitions of the Gateway API",
   });
 
   it("accepts random applications that the schema accepts", async () => {
-    const property = fc.asyncProperty(randomApps, async (apps) => {
+    const property = fc.property(randomApps, async (apps) => {
       const settings = validSettings({ ...services, apps });
       fc.pre(settings !== undefined);
       expect(await rejectionsOfApps(settings)).toEqual([]);
@@ -206,7 +206,7 @@ describeWithKubectl("a real API server with the definitions of the Gateway API",
   });
 
   it("accepts the whole program with random settings that the schema accepts", async () => {
-    const property = fc.asyncProperty(randomSections, async (sections) => {
+    const property = fc.property(randomSections, async (sections) => {
       fc.pre(validSettings(sections) !== undefined);
       const { resources } = await recordGraph(sections);
       const objects = objectsIn(

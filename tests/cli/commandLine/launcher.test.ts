@@ -75,11 +75,11 @@ describe("where npm lacks the project's Node.js", () => {
   }
 
   it("runs with the one on PATH", () => {
-    expect(start("24.5.0")).toMatchObject({ status: 0, stdout: "cli/main.ts\n" });
+    expect(start("26.0.0")).toMatchObject({ status: 0, stdout: "cli/main.ts\n" });
   });
 
   it.each([
-    ["20.20.2", "got v20.20.2. Fix: install the newest Node.js 24"],
+    ["24.24.0", "Node.js 26 or newer: found v24.24.0"],
     ["18.19.0", `Node.js ${engines.node.replace(">=", "")} or newer: found v18.19.0`],
   ])("refuses Node.js %s", (version, message) => {
     expect(start(version)).toMatchObject({

@@ -163,7 +163,7 @@ it("reports the same faults in the status and the doctor, for generated states o
   const reason = fc.constantFrom("", "BackupStarted", "LastBackupFailed", "LastBackupSucceeded");
   const histories = fc.array(history, { minLength: cronJobs.length, maxLength: cronJobs.length });
   const outcomes = new Set<string>();
-  const agree = fc.asyncProperty(
+  const agree = fc.property(
     histories,
     history,
     fc.tuple(reason, age, fc.boolean()),

@@ -349,14 +349,8 @@ describe("the check of the tools", () => {
   });
 
   it.each([
-    ["v22.20.0", "problem"],
-    ["v22.21.0", "warning"],
-    ["v22.23.4", "warning"],
-    ["v22.23.5", "ok"],
-    ["v24.5.0", "warning"],
-    ["v24.22.2", "warning"],
-    ["v24.22.3", "ok"],
-    ["v25.9.0", "warning"],
+    ["v24.24.0", "problem"],
+    ["v25.9.0", "problem"],
     ["v26.13.0", "warning"],
     ["v26.13.1", "ok"],
   ])("requires a Node.js that runs hybrid: %s", async (output, outcome) => {

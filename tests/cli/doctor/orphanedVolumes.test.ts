@@ -107,9 +107,9 @@ describe("a disk is orphaned", () => {
     );
   });
 
-  it("if and only if its ID is not among the handles", () => {
+  it("if and only if its ID is not among the handles", async () => {
     const ids = fc.uniqueArray(fc.integer({ min: 1, max: 1_000 }));
-    fc.assert(
+    await fc.assert(
       fc.property(ids, ids, (created, used) => {
         const hetzner = created.map((id) => volume(id, `pvc-${id}`));
         const orphaned = orphanedVolumes(

@@ -101,10 +101,10 @@ const losesQuorum = (changes: readonly Change[]): boolean =>
   !(changes.length === 1 && changes.every(({ kind, isGated }) => kind === "restart" && isGated));
 
 describe("the rule quorum", () => {
-  it("applies if any order of the steps loses the quorum", () => {
+  it("applies if any order of the steps loses the quorum", async () => {
     let losing = 0;
     let safe = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(plans, fc.nat(20), (changes, rotation) => {
         const isLost = losesQuorum(changes);
         const isRefused = violatedRules(changes, rotation).includes("quorum");
@@ -120,7 +120,7 @@ describe("the rule quorum", () => {
     expect(safe).toBeGreaterThan(50);
   });
 
-  it("applies only if an order of the steps loses the quorum, for a chain of dependent control planes", () => {
+  it("applies only if an order of the steps loses the quorum, for a chain of dependent control planes", async () => {
     const chain = fc.integer({ min: 1, max: 5 }).chain((count) =>
       fc.tuple(
         ...Array.from({ length: count }, (_, index) =>
@@ -131,7 +131,7 @@ describe("the rule quorum", () => {
         ),
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(chain, (changes) => {
         const isLost = losesQuorum(changes);
         expect(violatedRules(changes).includes("quorum")).toBe(isLost);

@@ -11,9 +11,9 @@ const archive: Archive = {
 };
 
 describe("an archive", () => {
-  it("preserves all texts", () => {
+  it("preserves all texts", async () => {
     const texts = fc.string({ unit: "grapheme" });
-    fc.assert(
+    await fc.assert(
       fc.property(texts, fc.dictionary(texts, texts), (state, files) => {
         const read = readArchive(writeArchive({ ...archive, state, files }));
         expect(read).toEqual({ ...archive, state, files });

@@ -9,8 +9,8 @@ const names = fc.record({
 });
 
 describe("the name of a backup", () => {
-  it("can be parsed", () => {
-    fc.assert(
+  it("can be parsed", async () => {
+    await fc.assert(
       fc.property(names, (name) => {
         expect(readObjectPath(objectPath(name))).toEqual({ ...name, isVerified: true });
         expect(readObjectPath(unverifiedPath(name))).toEqual({ ...name, isVerified: false });
@@ -18,8 +18,8 @@ describe("the name of a backup", () => {
     );
   });
 
-  it("sorts by time", () => {
-    fc.assert(
+  it("sorts by time", async () => {
+    await fc.assert(
       fc.property(names, fc.integer({ min: 1, max: 1e10 }), (name, milliseconds) => {
         const newer = { ...name, time: new Date(name.time.getTime() + milliseconds) };
         fc.pre(newer.time.getFullYear() < 2100);

@@ -65,7 +65,7 @@ const events = fc.array(
 it("deletes only what has a true successor, in random histories of two machines", async () => {
   const keep = { count: 2, days: 30 };
   let deletions = 0;
-  const holds = fc.asyncProperty(events, async (all) => {
+  const holds = fc.property(events, async (all) => {
     const first = { text: newState(now), history: [-1] as readonly number[] };
     const machines = [{ ...first }, { ...first }];
     const uploads = new Map<Known, string>();

@@ -129,14 +129,14 @@ describe("sharedGateway", () => {
 });
 
 describe("gatewaySpec", () => {
-  it("has one uniquely named listener for each host name, and one for HTTP", () => {
+  it("has one uniquely named listener for each host name, and one for HTTP", async () => {
     const hostnames = fc.uniqueArray(
       fc.domain().map((domain) => domain.toLowerCase()),
       {
         maxLength: 20,
       },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(hostnames, (names) => {
         const { listeners } = gatewaySpec(names);
         expect(listeners).toHaveLength(names.length + 1);

@@ -8,8 +8,8 @@ import { homeNode, settings } from "../../support/settings";
 import { at, chartValues } from "./chartValues";
 
 describe("ciliumValues", () => {
-  it("set the MTU of KubeSpan as a number", () => {
-    fc.assert(
+  it("set the MTU of KubeSpan as a number", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1_360, max: 9_000 }), (underlay) => {
         const mtu = mtuChain([underlay]);
         expect(ciliumValues(mtu).MTU).toBe(mtu.kubeSpanMtuBytes);
@@ -121,9 +121,9 @@ describe("proxmoxCsiValues", () => {
 });
 
 describe("localPathValues", () => {
-  it("allow the same nodes for the scheduler and the provisioner", () => {
+  it("allow the same nodes for the scheduler and the provisioner", async () => {
     const names = fc.uniqueArray(fc.stringMatching(/^[a-z][a-z0-9-]{0,10}$/), { minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(names, (nodes) => {
         const { storageClass, nodePathMap } = localPathValues(nodes);
         expect(storageClass.allowedTopologies).toEqual([

@@ -19,8 +19,8 @@ const leaf = blockOf(fc.constant({ attributes: {}, blocks: [] }));
 const body = bodyOf(blockOf(bodyOf(leaf)));
 
 describe("hcl", () => {
-  it("serializes any document so that a parser returns the same document", () => {
-    fc.assert(
+  it("serializes any document so that a parser returns the same document", async () => {
+    await fc.assert(
       fc.property(body, (document) => {
         expect(parseHcl(hcl(document))).toEqual(document);
       }),

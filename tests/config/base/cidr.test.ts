@@ -22,8 +22,8 @@ function prefixesMatch(left: string, right: string): boolean {
 }
 
 describe("cidr", () => {
-  test("overlap compares the prefixes of IPv4 networks", () => {
-    fc.assert(
+  test("overlap compares the prefixes of IPv4 networks", async () => {
+    await fc.assert(
       fc.property(ipv4Cidr, ipv4Cidr, (left, right) => {
         expect(overlap(left, right)).toBe(prefixesMatch(left, right));
       }),
@@ -39,24 +39,24 @@ describe("cidr", () => {
     expect([overlap(left, right), overlap(right, left)]).toEqual([expected, expected]);
   });
 
-  test("overlap is symmetric", () => {
-    fc.assert(
+  test("overlap is symmetric", async () => {
+    await fc.assert(
       fc.property(cidr, cidr, (left, right) => {
         expect(overlap(left, right)).toBe(overlap(right, left));
       }),
     );
   });
 
-  test("networks overlap if and only if one contains the other", () => {
-    fc.assert(
+  test("networks overlap if and only if one contains the other", async () => {
+    await fc.assert(
       fc.property(cidr, cidr, (left, right) => {
         expect(overlap(left, right)).toBe(contains(left, right) || contains(right, left));
       }),
     );
   });
 
-  test("networkOf clears the host bits", () => {
-    fc.assert(
+  test("networkOf clears the host bits", async () => {
+    await fc.assert(
       fc.property(cidr, (one) => {
         const network = networkOf(one);
         expect(isNetwork(network)).toBe(true);

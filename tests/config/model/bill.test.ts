@@ -183,11 +183,11 @@ describe("createBill", () => {
     ]);
   });
 
-  it("returns the same sum for one bill and for several partial bills", () => {
+  it("returns the same sum for one bill and for several partial bills", async () => {
     const billables = cases.flatMap((entry) => entry.billables);
     const subset = fc.shuffledSubarray(billables);
 
-    fc.assert(
+    await fc.assert(
       fc.property(subset, fc.nat(), (some, cut) => {
         const whole = totalEuros(createBill(some, hetznerPrices).lines);
         const parts = [some.slice(0, cut), some.slice(cut)].map((part) =>
@@ -225,7 +225,7 @@ describe("hetznerPrices", () => {
     }
   });
 
-  it("has the old price only for orders before the increase", () => {
+  it("has the old price only for orders before the increase", async () => {
     const day = fc.date({
       min: new Date("2020-01-01"),
       max: new Date("2030-01-01"),
@@ -233,7 +233,7 @@ describe("hetznerPrices", () => {
     });
     const rows = fc.constantFrom(...hetznerPrices.servers);
 
-    fc.assert(
+    await fc.assert(
       fc.property(rows, day, ({ type: serverType, regions }, date) => {
         const location = regions.includes("us") ? "hil" : "fsn1";
         const orderedOn = date.toISOString().slice(0, 10);

@@ -148,9 +148,9 @@ describe("failureImpact", () => {
     expect(failureImpact({ nodes }, { nodes: vps }).writableOn).toEqual([]);
   });
 
-  it("returns no better result for more failures", () => {
+  it("returns no better result for more failures", async () => {
     const lost = fc.subarray(nodes.map(({ name }) => name));
-    fc.assert(
+    await fc.assert(
       fc.property(lost, lost, fc.boolean(), (some, more, siteLink) => {
         const less = failureImpact({ nodes }, { nodes: some });
         const worse = failureImpact({ nodes }, { nodes: [...some, ...more], siteLink });
@@ -161,11 +161,11 @@ describe("failureImpact", () => {
     );
   });
 
-  it("reports quorum if and only if a majority of control planes runs", () => {
+  it("reports quorum if and only if a majority of control planes runs", async () => {
     const members = [vpsNode({ name: "a" }), vpsNode({ name: "b" }), vpsNode({ name: "c" })].concat(
       [vpsNode({ name: "d" }), vpsNode({ name: "e" })],
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.subarray(members.map(({ name }) => name)), (lost) => {
         expect(failureImpact({ nodes: members }, { nodes: lost }).etcdHasQuorum).toBe(
           lost.length <= 2,
@@ -185,7 +185,7 @@ describe("the quorum of the topology", () => {
     expect(quorumNodes([gpuWithVolume, ...nodes])).not.toContain(gpuWithVolume);
   });
 
-  it("keeps the nodes of a hybrid cluster if further nodes are appended", () => {
+  it("keeps the nodes of a hybrid cluster if further nodes are appended", async () => {
     const anyNode = fc
       .record({ isVps: fc.boolean(), isWorker: fc.boolean(), localPathGiB: fc.constantFrom(0, 40) })
       .map(({ isVps, isWorker, localPathGiB }) => (name: string) => {
@@ -194,7 +194,7 @@ describe("the quorum of the topology", () => {
           ? vpsNode({ name, role, localPathGiB })
           : homeNode({ name, role, localPathGiB });
       });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(anyNode, { maxLength: 8 }),
         fc.array(anyNode, { maxLength: 3 }),
@@ -214,13 +214,13 @@ describe("the quorum of the topology", () => {
     );
   });
 
-  it("returns the nodes with quorumMember in any order of the stack file", () => {
+  it("returns the nodes with quorumMember in any order of the stack file", async () => {
     const marked = nodes.map((node) =>
       node.localPathGiB > 0 ? { ...node, quorumMember: true } : node,
     );
     const more = [vpsNode({ name: "a" }), vpsNode({ name: "z" }), homeNode({ name: "b" })];
     const inventory = fc.shuffledSubarray([...marked, ...more], { minLength: 8, maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(inventory, (shuffled) => {
         const names = quorumNodes(shuffled).map(({ name }) => name);
         expect(names).toEqual([...vps, "talos-pve-worker-0"]);

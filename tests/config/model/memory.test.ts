@@ -28,7 +28,7 @@ describe("memoryOnOneVps", () => {
     });
   });
 
-  it("includes one Galera node, two PowerDNS pods and one Vault pod", () => {
+  it("includes one Galera node, two PowerDNS pods and one Vault pod", async () => {
     const size = fc.integer({ min: 256, max: 4_096 });
     const demand = (database: number, server: number, vault: number) =>
       memoryOnOneVps(
@@ -38,7 +38,7 @@ describe("memoryOnOneVps", () => {
         }),
       );
     const least = demand(512, 256, 256);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 512, max: 4_096 }), size, size, (database, server, vault) => {
         const more = database - 512 + 2 * (server - 256) + vault - 256;
         expect(demand(database, server, vault)).toEqual({

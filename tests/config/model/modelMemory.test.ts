@@ -40,9 +40,9 @@ describe("memoryBudget", () => {
     expect((atOnceMiB - modelMemoryMiB(model, settings)) * 0.8).toBe(12_000);
   });
 
-  it("covers any selection of models that can be loaded at once", () => {
-    fc.assert(
-      fc.property(inference, fc.infiniteStream(fc.nat()), (settings, picks) => {
+  it("covers any selection of models that can be loaded at once", async () => {
+    await fc.assert(
+      fc.property(inference, fc.iterator(fc.nat()), (settings, picks) => {
         const { models, atOnceMiB } = memoryBudget(settings);
         const left = [...models];
         let taken = 0;
@@ -55,8 +55,8 @@ describe("memoryBudget", () => {
     );
   });
 
-  it("grows with context length and parallel requests", () => {
-    fc.assert(
+  it("grows with context length and parallel requests", async () => {
+    await fc.assert(
       fc.property(inference, (settings) => {
         const { atOnceMiB } = memoryBudget(settings);
         const longer = { ...settings, contextTokens: settings.contextTokens * 2 };

@@ -29,8 +29,8 @@ describe("mtuChain", () => {
     },
   );
 
-  it("leaves room for the headers of each layer in every underlay", () => {
-    fc.assert(
+  it("leaves room for the headers of each layer in every underlay", async () => {
+    await fc.assert(
       fc.property(underlaysOfNodes, (underlays) => {
         const { kubeSpanMtuBytes, ciliumMtuBytes, podRouteMtuBytes } = mtuChain(underlays);
         expect(podRouteMtuBytes + 50).toBe(kubeSpanMtuBytes);
@@ -42,8 +42,8 @@ describe("mtuChain", () => {
     );
   });
 
-  it("does not depend on the order of the underlays", () => {
-    fc.assert(
+  it("does not depend on the order of the underlays", async () => {
+    await fc.assert(
       fc.property(underlaysOfNodes, (underlays) => {
         expect(mtuChain(underlays.toReversed() as [number, ...number[]])).toEqual(
           mtuChain(underlays),
@@ -52,8 +52,8 @@ describe("mtuChain", () => {
     );
   });
 
-  it("rejects an underlay below 1360", () => {
-    fc.assert(
+  it("rejects an underlay below 1360", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 1_359 }), (bytes) => {
         expect(() => mtuChain([1_500, bytes])).toThrow(
           new RangeError(`underlay MTU: expected 1360 to 9000, got ${bytes}`),

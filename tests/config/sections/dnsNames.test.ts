@@ -50,8 +50,8 @@ describe("parseName", () => {
     expect("expected" in read && read.expected).toMatch(expected);
   });
 
-  it("returns the same name for relative and absolute notation", () => {
-    fc.assert(
+  it("returns the same name for relative and absolute notation", async () => {
+    await fc.assert(
       fc.property(
         name.filter((text) => !isWithin(text, zone)),
         (text) => {
@@ -61,8 +61,8 @@ describe("parseName", () => {
     );
   });
 
-  it("returns a valid name that it parses to itself", () => {
-    fc.assert(
+  it("returns a valid name that it parses to itself", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "grapheme", maxLength: 300 }), (text) => {
         const read = value(parseName(text, zone));
         fc.pre(read !== undefined);

@@ -96,8 +96,8 @@ test.each<[RecordType, string, string]>([
 });
 
 describe("quoteText", () => {
-  it("encodes any text without loss", () => {
-    fc.assert(
+  it("encodes any text without loss", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "binary", minLength: 1, maxLength: 700 }), (text) => {
         expect(decodeStrings(quoteText(text)).toString("hex")).toBe(
           Buffer.from(text).toString("hex"),
@@ -106,8 +106,8 @@ describe("quoteText", () => {
     );
   });
 
-  it("splits a text into strings of 255 octets", () => {
-    fc.assert(
+  it("splits a text into strings of 255 octets", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 2_000 }), (length) => {
         const strings = quoteText("x".repeat(length)).split(" ");
         expect(strings).toHaveLength(Math.ceil(length / 255));

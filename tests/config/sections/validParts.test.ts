@@ -23,9 +23,9 @@ describe("validParts", () => {
     });
   });
 
-  test("returns the parsed settings if and only if they are valid", () => {
+  test("returns the parsed settings if and only if they are valid", async () => {
     const section = fc.constantFrom(...Object.keys(settingsSchema.shape));
-    fc.assert(
+    await fc.assert(
       fc.property(section, fc.jsonValue(), (key, value) => {
         const input = { ...settingsInput(), [key]: value };
         const parsed = settingsSchema.safeParse(cleanForm(settingsSchema, input));

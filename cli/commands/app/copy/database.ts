@@ -70,8 +70,7 @@ async function peek(chunks: Chunks): Promise<readonly [string, Chunks]> {
 
 async function* unzipped(chunks: Chunks): Chunks {
   try {
-    for await (const chunk of Readable.from(chunks).compose<Readable>(createGunzip()))
-      yield chunk as Buffer;
+    for await (const chunk of Readable.from(chunks).compose(createGunzip())) yield chunk as Buffer;
   } catch (error) {
     throw new FixableError(
       `<source>: cannot be decompressed: ${messageOf(error)}; nothing was loaded`,

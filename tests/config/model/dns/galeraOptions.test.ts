@@ -33,9 +33,9 @@ describe("galeraProviderOptions", () => {
     expect(names.filter((name) => /^(ist|gmcast|socket)\./.test(name))).toEqual([]);
   });
 
-  it("formats fractions of a second as ISO 8601 durations", () => {
+  it("formats fractions of a second as ISO 8601 durations", async () => {
     const seconds = fc.integer({ min: 1, max: 6_000 }).map((tenths) => tenths / 10);
-    fc.assert(
+    await fc.assert(
       fc.property(seconds, (suspectSeconds) => {
         const options = galeraProviderOptions({ ...defaults, suspectSeconds });
         expect(options["evs.suspect_timeout"]).toMatch(/^PT\d+(\.\d+)?S$/);

@@ -45,7 +45,7 @@ describe("planZones", () => {
     ]);
   });
 
-  it("does not depend on the order of the stack file", () => {
+  it("does not depend on the order of the stack file", async () => {
     const records: RecordInput[] = [
       a("a", "192.0.2.1", "192.0.2.2", "192.0.2.3"),
       a("b", "192.0.2.1"),
@@ -56,7 +56,7 @@ describe("planZones", () => {
       .shuffledSubarray(records, { minLength: records.length })
       .map((list) => list.map((record) => ({ ...record, values: [...record.values].reverse() })));
     const plan = planZones(withRecords(...records));
-    fc.assert(
+    await fc.assert(
       fc.property(shuffled, (list) => {
         expect(planZones(withRecords(...list))).toEqual(plan);
       }),
@@ -71,7 +71,7 @@ describe("planZones", () => {
     ]);
   });
 
-  it("returns the same plan for its own record sets", () => {
+  it("returns the same plan for its own record sets", async () => {
     const name = fc.stringMatching(/^[a-z0-9]([a-z0-9-]{0,8}[a-z0-9])?$/);
     const records = fc.uniqueArray(
       fc.record({
@@ -81,7 +81,7 @@ describe("planZones", () => {
       }),
       { selector: (record) => record.name, maxLength: 8 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(records, (list) => {
         const dns = withRecords(...list.filter((record) => !/^ns[12]$/.test(record.name)));
         expect(zoneProblems(dns)).toEqual([]);
@@ -99,8 +99,8 @@ describe("planZones", () => {
 describe("recordObjectName", () => {
   const names = fc.stringMatching(/^(\*\.)?[a-z0-9_-]{1,20}(\.[a-z0-9_-]{1,20}){1,4}\.$/);
 
-  it("returns a valid name for Kubernetes", () => {
-    fc.assert(
+  it("returns a valid name for Kubernetes", async () => {
+    await fc.assert(
       fc.property(names, (name) => {
         const objectName = recordObjectName(name, "TXT");
         expect(objectName).toMatch(

@@ -135,7 +135,7 @@ it.each<[string, (lines: string[]) => readonly [zones: object[], file: string[]]
   ],
   ["an entry for each value", (lines) => [[{ records: entriesOf(lines, false) }], []]],
   ["a repeated zone", (lines) => [[{ records: [] }, { records: entriesOf(lines, true) }], []]],
-])("all fixes of %s leave the records that were meant", (_, written) => {
+])("all fixes of %s leave the records that were meant", async (_, written) => {
   const property = fc.property(fc.shuffledSubarray([...mistakes], { minLength: 1 }), (groups) => {
     const [own, file] = written(groups.flat().map((line) => line.replaceAll(/^-|>.*/g, "")));
     const zones = own.map((zone) => ({ name: "example.org", ...zone }));
@@ -149,10 +149,10 @@ it.each<[string, (lines: string[]) => readonly [zones: object[], file: string[]]
       meant.map((line) => line.replace(/^(\S+ \S+ ).*>/, "$1")).toSorted(),
     );
   });
-  fc.assert(property, { numRuns, examples: [[[...mistakes]]] });
+  await fc.assert(property, { numRuns, examples: [[[...mistakes]]] });
 });
 
-it("all fixes of the lists in a stack file leave each valid entry once", () => {
+it("all fixes of the lists in a stack file leave each valid entry once", async () => {
   const servers = [0, 1].map((n) => ({
     host: `ns${n + 1}.example.org`,
     node: `talos-vps-cp-${n}`,
@@ -190,7 +190,10 @@ it("all fixes of the lists in a stack file leave each valid entry once", () => {
     }).toEqual(valid);
   });
   const hostnames = ["www.example.org", "www.example.org"];
-  fc.assert(property, { numRuns, examples: [[{ ...valid, hostnames, nameServers: servers }]] });
+  await fc.assert(property, {
+    numRuns,
+    examples: [[{ ...valid, hostnames, nameServers: servers }]],
+  });
 });
 
 it("accepts equal records of a zone file without a fix", () => {

@@ -1,7 +1,8 @@
 import { createWriteStream, mkdirSync, symlinkSync, utimesSync } from "node:fs";
 import path from "node:path";
-import { pipeline } from "node:stream/promises";
-import { type ReadEntry, UnpackSync } from "tar";
+import { Readable } from "node:stream";
+import { finished, pipeline } from "node:stream/promises";
+import { extract, type ReadEntry } from "tar";
 import { FixableError } from "../../../../../config/base/fixableError";
 import { isTaken } from "../../../../base/files/newFile";
 import { printable } from "../../../../base/terminal/printable";
@@ -37,14 +38,16 @@ export class Unpacker {
     };
     mkdirSync(path.dirname(cwd), { recursive: true });
     mkdirSync(cwd, { recursive: true, mode: mode | 0o700 });
-    const tar = new UnpackSync({
-      cwd,
-      strict: true,
-      preserveOwner: false,
-      filter: (name, entry) => filter(name, entry as ReadEntry),
-    });
-    for await (const chunk of archive) tar.write(chunk);
-    tar.end();
+    const stream = Readable.from(archive);
+    try {
+      const input = stream.iterator({ destroyOnReturn: false });
+      // One entry at a time, so that the filter finds each earlier one on the disk.
+      await extract({ input, cwd, strict: true, preserveOwner: false, jobs: 1, filter });
+      // tar stops at the archive's last block, but only the end of the stream shows that the download is whole.
+      await finished(stream.resume());
+    } finally {
+      stream.destroy();
+    }
     utimesSync(cwd, time, time);
   }
 
