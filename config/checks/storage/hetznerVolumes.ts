@@ -1,10 +1,29 @@
-import { allowanceKey, otherClassesOf, subjectOfKey } from "../../model/storage/allowances";
+import { valueAt } from "../../base/values";
+import { allowanceKey, subjectOfKey } from "../../model/storage/allowances";
 import { hasVendor } from "../../model/nodes/topology";
-import { hcloudStorageClass } from "../../model/storage/volumeClasses";
+import {
+  hcloudStorageClass,
+  machineStorageClass,
+  proxmoxStorageClass,
+} from "../../model/storage/volumeClasses";
 import { editFix, removalFix } from "../../problems/fix";
 import { formatValue, type Problem } from "../../problems/problem";
+import { proxmoxOf } from "../../sections/absentKeys";
 import { allowanceKeyForm } from "../../sections/hetznerVolumes";
+import { sharedStorageClass } from "../../sections/sharedStorage";
 import { type Check, hasValidRoles, type PartialSettings } from "../common/check";
+
+/** The program's classes whose volumes are not at Hetzner. */
+function otherClassesOf(settings: PartialSettings): readonly string[] {
+  const datastores = Object.keys(valueAt(proxmoxOf(settings), "moreVolumeDatastores") ?? {});
+  return [
+    "local-path",
+    machineStorageClass,
+    sharedStorageClass,
+    proxmoxStorageClass,
+    ...datastores.map((name) => `${proxmoxStorageClass}-${name}`),
+  ];
+}
 
 function entryProblems(key: string, settings: PartialSettings): readonly Problem[] {
   const path = `hetznerVolumes[${JSON.stringify(key)}]`;

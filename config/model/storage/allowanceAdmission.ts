@@ -10,7 +10,7 @@ import {
 import { hcloudStorageClass } from "./volumeClasses";
 
 /*
- * What makes the quotas of the allowances certain. The API server demands a quota for each class of Hetzner. The
+ * What makes the quotas of the allowances certain. The API server demands a quota for each class `hcloud-…`. The
  * policies keep others from bringing a quota or a class, and name the key in a refusal.
  */
 

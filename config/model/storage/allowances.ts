@@ -1,12 +1,10 @@
 import { charts } from "../../../catalog";
 import { sum } from "../../base/sum";
 import { valueAt } from "../../base/values";
-import { proxmoxOf } from "../../sections/absentKeys";
 import type { Settings } from "../../sections/settings";
-import { sharedStorageClass } from "../../sections/sharedStorage";
 import type { App } from "../apps/app";
 import { hasVendor } from "../nodes/topology";
-import { hcloudStorageClass, machineStorageClass, proxmoxStorageClass } from "./volumeClasses";
+import { hcloudStorageClass } from "./volumeClasses";
 
 /* How many volumes at Hetzner each namespace can claim. The API server enforces it, and the budget prices it. */
 
@@ -65,30 +63,12 @@ export function hetznerClassesOf(settings: WithClasses): readonly string[] {
   return [...new Set([hcloudStorageClass, ...names.toSorted()])];
 }
 
-/** The program's classes whose volumes are not at Hetzner. */
-export function otherClassesOf(settings: Parameters<typeof proxmoxOf>[0]): readonly string[] {
-  const datastores = Object.keys(valueAt(proxmoxOf(settings), "moreVolumeDatastores") ?? {});
-  return [
-    "local-path",
-    machineStorageClass,
-    sharedStorageClass,
-    proxmoxStorageClass,
-    ...datastores.map((name) => `${proxmoxStorageClass}-${name}`),
-  ];
-}
-
 /**
- * The classes for which the API servers demand a quota. They would also demand it for each class whose name ends with
- * one of these, so `fast` is left out beside `proxmox-fast`.
+ * The classes for which the API servers demand a quota. They also demand it for each class whose name ends with one of
+ * these, so a class `fast` would block `nfs-fast` at home.
  */
-export const limitedClassesOf = (
-  settings: WithClasses & Pick<Settings, "sites">,
-): readonly string[] =>
-  hetznerClassesOf(settings).filter(
-    (storageClass) =>
-      storageClass === hcloudStorageClass ||
-      !otherClassesOf(settings).some((other) => other.endsWith(storageClass)),
-  );
+export const limitedClassesOf = (settings: WithClasses): readonly string[] =>
+  hetznerClassesOf(settings).filter((storageClass) => storageClass.startsWith("hcloud-"));
 
 export const bySubject = <Item extends Subject>(
   items: readonly Item[],

@@ -97,15 +97,12 @@ describe("the allowances of a stack", () => {
     ]);
   });
 
-  it("demands no quota for a class whose name is the end of a class at home", () => {
+  it("demands no quota for a class whose name can be the end of a class at home", () => {
     const settings = settingsWith({
       hetznerVolumes: { "team/volumes": { count: 1, totalGiB: 10 } },
-      helmValues: { "hcloud-csi": { storageClasses: [{ name: "fast" }, { name: "brief" }] } },
+      helmValues: { "hcloud-csi": { storageClasses: [{ name: "fast" }, { name: "hcloud-xfs" }] } },
     });
-    const { home } = settings.sites;
-    const proxmox = { ...home.proxmox, moreVolumeDatastores: { fast: "nvme" } };
-    const sites = { ...settings.sites, home: { ...home, proxmox } };
-    expect(limitedClassesOf({ ...settings, sites })).toEqual([storageClass, "brief"]);
+    expect(limitedClassesOf(settings)).toEqual([storageClass, "hcloud-xfs"]);
   });
 
   it("has nothing without Hetzner, and warns of the key", () => {
