@@ -2,20 +2,24 @@ import { FixableError } from "../../../config/base/fixableError";
 import { type Json, objectAt } from "../../../config/base/json";
 import type { PersistentVolumeClaim } from "../../../config/base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../config/base/messageOf";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { isMachineResource, resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { mayConnectTo } from "../../../config/base/pulumi/simulatedRun";
 import { hasVendor } from "../../../config/model/nodes/topology";
 import { allowancesIn } from "../../../config/model/storage/allowanceQuota";
 import {
   type Allowance,
   allowanceKey,
   allowanceLines,
+  blockedRooms,
+  type ClaimRoom,
+  growingClaims,
   hetznerClassesOf,
   missingRooms,
   type NamespaceRoom,
 } from "../../../config/model/storage/allowances";
 import { uniqueBy } from "../../base/uniqueBy";
 import { allowanceQuotas, hetznerClasses, roomOfClaim } from "../../stack/cluster/hetznerClaims";
-import { isDeleted, qualifiedName, requestedSize } from "../../stack/cluster/objects";
+import { isDeleted, nameOf, qualifiedName, requestedSize } from "../../stack/cluster/objects";
 import { isDisposableClass } from "../../stack/cluster/storageClasses";
 import type { StackContext } from "../../stack/context";
 import { isRetained, type Plan, type ResourceState } from "../guard/plan";
@@ -23,7 +27,7 @@ import { indented, type UpContext } from "./context";
 
 /* The claims at Hetzner that exceed the allowance of their namespace. */
 
-type Context = Pick<UpContext, "administrator" | "settings" | "stack">;
+type Context = Pick<UpContext, "administrator" | "progress" | "settings" | "stack">;
 type InCluster = Pick<StackContext, "cluster" | "settings">;
 
 const manual = "docs/operate/allowances.md#claims-without-an-allowance";
@@ -52,15 +56,14 @@ const fixText = ({ stack }: Context, missing: readonly NamespaceRoom[]): string 
     ...allowanceLines(missing).map(indented),
   ].join("\n");
 
-async function inCluster({ administrator, settings }: Context): Promise<InCluster> {
-  return { cluster: (await administrator()).cluster.impatient, settings };
-}
-
 /** After a deployment: a task with the lines that cover the existing claims. Empty if all have their allowance. */
 export async function uncoveredClaimTasks(context: Context): Promise<readonly string[]> {
   if (!hasVendor(context.settings, "hetzner")) return [];
   try {
-    const live = await inCluster(context);
+    const live = {
+      cluster: (await context.administrator()).cluster.impatient,
+      settings: context.settings,
+    };
     const [claims, quotas] = await Promise.all([liveClaims(live), allowanceQuotas(live.cluster)]);
     const missing = missingRooms(claims.map(roomOfClaim), quotas.flatMap(allowancesIn));
     if (missing.length === 0) return [];
@@ -84,6 +87,53 @@ const plannedAllowances = ({ resources }: Plan): readonly Allowance[] =>
     .filter(({ urn }) => urn.includes(resourceType.hetznerAllowances))
     .flatMap(({ after }) => allowancesIn(after?.inputs));
 
+const accessTypes: readonly string[] = [
+  resourceType.configurationApply,
+  resourceType.firewall,
+  resourceType.firewallAttachment,
+  resourceType.kubernetesProvider,
+];
+
+const mayRepairAccess = ({ resources }: Plan): boolean =>
+  resources.some(
+    (resource) =>
+      resource.action !== "same" &&
+      (accessTypes.includes(resource.type) || isMachineResource(resource)),
+  );
+
+/**
+ * @returns none before the first deployment, and if the plan may repair a cluster that does not respond
+ * @throws FixableError if the claims cannot be read otherwise
+ */
+async function claimsBefore(
+  context: Context,
+  plan: Plan,
+): Promise<readonly PersistentVolumeClaim[]> {
+  const { settings, stack } = context;
+  const hasCluster = plan.resources.some(
+    ({ type, action }) => type.startsWith("kubernetes:") && action !== "create",
+  );
+  if (!hasCluster) return [];
+  try {
+    const { cluster, controlPlanes } = await context.administrator();
+    if (!controlPlanes.every(({ address }) => mayConnectTo(`https://${address}`))) return [];
+    return await liveClaims({ cluster: cluster.impatient, settings });
+  } catch (error) {
+    const problem = `${stack}: cannot read whether its claims at Hetzner leave room for a new or larger one: ${messageOf(error)}`;
+    if (!mayRepairAccess(plan))
+      throw new FixableError(`${problem}\nNothing was deployed`, `hybrid doctor --stack ${stack}`, {
+        cause: error,
+      });
+    context.progress.say(`warning: ${problem}`);
+    return [];
+  }
+}
+
+const claimRoom = (claim: PersistentVolumeClaim): ClaimRoom => ({
+  ...roomOfClaim(claim),
+  name: nameOf(claim),
+});
+
 /**
  * The preview does not know a claim that only the cluster has, such as that of a removed volume.
  *
@@ -98,25 +148,18 @@ export async function requireRoomForClaims(context: Context, plan: Plan): Promis
       hetznerClassesOf(context.settings).includes(roomOfClaim(claim).storageClass),
     );
   if (changed.length === 0) return;
-  // Without an answer, the deployment itself reports the refusal. A new cluster has no claims.
-  const live = await inCluster(context)
-    .then(liveClaims)
-    .catch(() => []);
+  const live = await claimsBefore(context, plan);
   const deleted = ofPlan
     .filter((resource) => resource.action === "delete" && !isRetained(resource))
     .map(({ before }) => qualifiedName(claimIn(before)));
   const kept = live.filter((claim) => !deleted.includes(qualifiedName(claim)));
-  const growing = changed.filter((claim) => {
-    const former = kept.find((candidate) => qualifiedName(candidate) === qualifiedName(claim));
-    return former === undefined || roomOfClaim(claim).totalGiB > roomOfClaim(former).totalGiB;
-  });
-  const all = uniqueBy([...kept, ...growing], qualifiedName);
-  // The pack judges the claims of the plan alone, whose namespace a preview may not know.
-  const missing = missingRooms(all.map(roomOfClaim), plannedAllowances(plan)).filter((room) =>
-    [growing, kept].every((claims) => claims.some((claim) => isIn([room], claim))),
-  );
+  const [existing, wanted] = [kept.map(claimRoom), changed.map(claimRoom)];
+  const missing = blockedRooms(existing, wanted, plannedAllowances(plan));
   if (missing.length === 0) return;
-  const refused = growing.filter((claim) => isIn(missing, claim)).map(qualifiedName);
+  const all = uniqueBy([...kept, ...changed], qualifiedName);
+  const refused = growingClaims(existing, wanted)
+    .filter((claim) => missing.map(allowanceKey).includes(allowanceKey(claim)))
+    .map(({ namespace, name }) => `${namespace}/${name}`);
   throw new FixableError(
     [
       `${refused.join(", ")}: the cluster would refuse this, because these claims exceed their allowance:`,

@@ -1,7 +1,12 @@
 import type { App } from "../../model/apps/apps";
 import { volumeName } from "../../model/apps/names";
 import type { AppEntry } from "../../model/apps/validEntries";
-import { type Allowance, appAllowances, missingRooms } from "../../model/storage/allowances";
+import {
+  type Allowance,
+  appAllowances,
+  blockedRooms,
+  type ClaimRoom,
+} from "../../model/storage/allowances";
 import { hcloudStorageClass } from "../../model/storage/volumeClasses";
 import { changesFix } from "../../problems/fix";
 import type { Problem } from "../../problems/problem";
@@ -19,20 +24,25 @@ export const keptClaimProblems = (
   others: readonly Allowance[],
 ): readonly Problem[] =>
   entries.flatMap(({ path, app }) => {
-    const existing = deployed.find(({ name }) => name === app.name)?.volumes ?? [];
-    const wanted = new Map(
-      Object.entries(app.volumes).map(([mount, sizeGiB]) => [volumeName(mount), sizeGiB]),
-    );
-    const kept = existing.filter(({ name, site }) => site === "vps" && !wanted.has(name));
-    const asksMore = [...wanted].some(
-      ([name, sizeGiB]) =>
-        !existing.some((volume) => volume.name === name && volume.sizeGiB >= sizeGiB),
-    );
-    if (app.site !== "vps" || !asksMore) return [];
-    const own = appAllowances(app);
+    if (app.site !== "vps") return [];
     const subject = { namespace: app.name, storageClass: hcloudStorageClass };
-    const claims = kept.map(({ sizeGiB }) => ({ ...subject, count: 1, totalGiB: sizeGiB }));
-    return missingRooms([...own, ...claims], [...own, ...others]).map(({ count, totalGiB }) => ({
+    const claimOf = (name: string, totalGiB: number): ClaimRoom => ({
+      ...subject,
+      name,
+      count: 1,
+      totalGiB,
+    });
+    const existing = (deployed.find(({ name }) => name === app.name)?.volumes ?? [])
+      .filter(({ site }) => site === "vps")
+      .map(({ name, sizeGiB }) => claimOf(name, sizeGiB));
+    const wanted = Object.entries(app.volumes).map(([mount, sizeGiB]) =>
+      claimOf(volumeName(mount), sizeGiB),
+    );
+    const kept = existing.filter((claim) => !wanted.some(({ name }) => name === claim.name));
+    // Another check refuses a smaller volume.
+    if (kept.length === 0) return [];
+    const allowances = [...appAllowances(app), ...others];
+    return blockedRooms(existing, wanted, allowances).map(({ count, totalGiB }) => ({
       path: `${path}.volumes`,
       message: `'${app.name}' has no room at Hetzner for a new or larger volume, because the claims of its removed volumes stay: ${kept.map(({ name }) => name).join(", ")}`,
       ...changesFix(

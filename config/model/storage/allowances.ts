@@ -127,6 +127,42 @@ export const missingRooms = (
     return [{ ...used, count, totalGiB }];
   });
 
+/** What one claim takes of an allowance. */
+export interface ClaimRoom extends NamespaceRoom {
+  readonly name: string;
+}
+
+const isSame = (first: ClaimRoom, second: ClaimRoom): boolean =>
+  first.namespace === second.namespace && first.name === second.name;
+
+/** The wanted claims that are new, or larger than they are. */
+export const growingClaims = (
+  existing: readonly ClaimRoom[],
+  wanted: readonly ClaimRoom[],
+): readonly ClaimRoom[] =>
+  wanted.filter(
+    (claim) =>
+      !existing.some((former) => isSame(former, claim) && former.totalGiB >= claim.totalGiB),
+  );
+
+/**
+ * The `missingRooms` in which existing claims would make the API server refuse a new or larger one.
+ *
+ * @param existing the claims that stay, also those that `wanted` has too
+ */
+export function blockedRooms(
+  existing: readonly ClaimRoom[],
+  wanted: readonly ClaimRoom[],
+  allowances: readonly Allowance[],
+): readonly NamespaceRoom[] {
+  const growing = growingClaims(existing, wanted);
+  const others = existing.filter((former) => !growing.some((claim) => isSame(former, claim)));
+  // The pack judges the wanted claims alone, whose namespace a preview may not know.
+  return missingRooms([...others, ...growing], allowances).filter((room) =>
+    [growing, existing].every((claims) => claims.map(allowanceKey).includes(allowanceKey(room))),
+  );
+}
+
 /** The lines that state these allowances, after the line of the key. */
 export function allowanceLines(
   rooms: readonly NamespaceRoom[],
