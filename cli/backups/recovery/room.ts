@@ -4,6 +4,7 @@ import type {
   PersistentVolumeClaim,
   ResourceQuota,
 } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import { parseQuantity } from "../../../config/base/quantity";
 import { sum } from "../../../config/base/sum";
 import { valueAt } from "../../../config/base/values";
@@ -35,7 +36,6 @@ import {
   qualifiedName,
   uidOf,
 } from "../../stack/cluster/objects";
-import { waitUntil } from "../../stack/cluster/waits";
 import type { StackContext } from "../../stack/context";
 import { apply, createIfMissing, type Manifest, manifestOf } from "../loss/manifest";
 
@@ -110,13 +110,45 @@ function raisedLimits(
   return Object.fromEntries(entries);
 }
 
+const quotaIn = async (cluster: Cluster, namespace: string): Promise<ResourceQuota> =>
+  (await cluster.find(quotaPath(namespace))) ?? {
+    metadata: { namespace, name: allowanceQuotaName },
+  };
+
+/** @returns whether the namespace lacked the room */
+async function raise(
+  cluster: Cluster,
+  namespace: KubernetesObject,
+  quota: ResourceQuota,
+  raised: Limits,
+): Promise<boolean> {
+  const isTooSmall = Object.keys(raised).length > 0;
+  if (isTooSmall) await setLimits(cluster, quota, { ...quota.spec?.hard, ...raised });
+  // A killed run can have raised the quota without setting the label.
+  const lacksLabel = (isTooSmall || isRaised(quota)) && labelOf(namespace, allowanceLabel) === "";
+  if (lacksLabel) await setLabel(cluster, nameOf(namespace), "true");
+  return isTooSmall || lacksLabel;
+}
+
+/** Admission reads the limits from the status. */
+async function awaitLimits(context: Context, namespaces: readonly string[]): Promise<void> {
+  const look = async (): Promise<true | NotYet> => {
+    const pending = (await allowanceQuotas(context.cluster))
+      .filter(({ spec, status }) => !haveSameLimits(spec?.hard, status?.hard))
+      .map(namespaceOf)
+      .find((namespace) => namespaces.includes(namespace));
+    return pending === undefined || new NotYet(`that of ${pending} is not in force`);
+  };
+  if (namespaces.length > 0)
+    await context.wait.until(look, { what: "the quotas", fix: "hybrid status", seconds: 300 });
+}
+
 /** @returns whether the namespace lacked the room */
 async function makeRoomIn(
-  context: Context,
+  cluster: Cluster,
   namespace: string,
   claims: readonly Manifest[],
 ): Promise<boolean> {
-  const { cluster } = context;
   const path = `/api/v1/namespaces/${namespace}`;
   const found = await cluster.find(path);
   if (found === undefined) return false;
@@ -129,22 +161,9 @@ async function makeRoomIn(
     .filter(({ object }) => findNamed(kept, nameOf(object)) === undefined)
     .map(({ object }) => roomOfClaim(object));
   if (wanted.length === 0) return false;
-  const quota: ResourceQuota = (await cluster.find(quotaPath(namespace))) ?? {
-    metadata: { namespace, name: allowanceQuotaName },
-  };
+  const quota = await quotaIn(cluster, namespace);
   const raised = raisedLimits(quota, existing.map(roomOfClaim), replaced.map(roomOfClaim), wanted);
-  const isTooSmall = Object.keys(raised).length > 0;
-  if (isTooSmall) await setLimits(cluster, quota, { ...quota.spec?.hard, ...raised });
-  // A killed run can have raised the quota without setting the label.
-  const lacksLabel = (isTooSmall || isRaised(quota)) && labelOf(found, allowanceLabel) === "";
-  if (lacksLabel) await setLabel(cluster, namespace, "true");
-  // Admission reads the limits from the status.
-  const isInForce = async (): Promise<boolean> => {
-    const current: ResourceQuota | undefined = await cluster.find(quotaPath(namespace));
-    return haveSameLimits(current?.spec?.hard, current?.status?.hard);
-  };
-  await waitUntil(context, isInForce, `the quota of ${namespace}`, "hybrid status");
-  return isTooSmall || lacksLabel;
+  return raise(cluster, found, quota, raised);
 }
 
 /** Undefined for a quota that a restore has created. */
@@ -176,8 +195,10 @@ export async function makeRoom(
     classes.includes(roomOfClaim(object).storageClass),
   );
   const results: boolean[] = [];
-  for (const [namespace, own] of groupBy(atHetzner, ({ object }) => namespaceOf(object)))
-    results.push(await makeRoomIn(context, namespace, own));
+  const byNamespace = groupBy(atHetzner, ({ object }) => namespaceOf(object));
+  for (const [namespace, own] of byNamespace)
+    results.push(await makeRoomIn(context.cluster, namespace, own));
+  await awaitLimits(context, [...byNamespace.keys()]);
   return results.includes(true);
 }
 
