@@ -5,9 +5,19 @@ const label = "[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?";
 /** `<namespace>` or `<namespace>/<class>`. */
 export const allowanceKeyForm = new RegExp(`^${label}(?:/${label}(?:\\.${label}){0,2})?$`);
 
+export const largestAllowance = { count: 999, totalGiB: 1_000_000 } as const;
+
 const allowance = z.strictObject({
-  count: z.int().min(0).max(999).describe("The most claims that the namespace can have."),
-  totalGiB: z.int().min(0).max(1_000_000).describe("The most that their sizes can add up to."),
+  count: z
+    .int()
+    .min(0)
+    .max(largestAllowance.count)
+    .describe("The most claims that the namespace can have."),
+  totalGiB: z
+    .int()
+    .min(0)
+    .max(largestAllowance.totalGiB)
+    .describe("The most that their sizes can add up to."),
 });
 
 export const hetznerVolumesSchema = z

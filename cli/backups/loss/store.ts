@@ -10,6 +10,8 @@ export interface ProgramObject {
   readonly namespace: string;
   readonly name: string;
   readonly isAwaited: boolean;
+  /** The fixed name of a Namespace, or the namespace of a release with `createNamespace`. */
+  readonly createdNamespace?: string;
 }
 
 /** What is wanted of an archive. The times are ISO 8601. */

@@ -5,6 +5,7 @@ import type {
   ResourceQuota,
 } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
+import { tenantLabel } from "../../../config/base/kubernetes/tenantLabel";
 import { parseQuantity } from "../../../config/base/quantity";
 import { sum } from "../../../config/base/sum";
 import { valueAt } from "../../../config/base/values";
@@ -15,10 +16,12 @@ import {
   allowanceQuota,
   allowanceQuotaName,
   allowancesIn,
+  classLimits,
   quotaKeys,
   restoreSwitchNamespace,
 } from "../../../config/model/storage/allowanceQuota";
 import type { NamespaceRoom } from "../../../config/model/storage/allowances";
+import { largestAllowance } from "../../../config/sections/hetznerVolumes";
 import { groupBy } from "../../base/groupBy";
 import { NotYet } from "../../base/wait";
 import type { Cluster } from "../../stack/cluster/cluster";
@@ -30,6 +33,7 @@ import {
 } from "../../stack/cluster/hetznerClaims";
 import {
   findNamed,
+  isDeleted,
   labelOf,
   nameOf,
   namespaceOf,
@@ -199,6 +203,40 @@ export async function makeRoom(
   for (const [namespace, own] of byNamespace)
     results.push(await makeRoomIn(context.cluster, namespace, own));
   await awaitLimits(context, [...byNamespace.keys()]);
+  return results.includes(true);
+}
+
+/**
+ * Lifts the limits of namespaces whose claims nothing lists. A tenant keeps its allowance: its users can create claims.
+ *
+ * @param created those of the namespaces that are created if they are missing
+ * @returns whether a namespace lacked the room
+ */
+export async function liftLimits(
+  context: Context,
+  namespaces: readonly string[],
+  created: readonly string[],
+): Promise<boolean> {
+  if (namespaces.length === 0 || !hasVendor(context.settings, "hetzner")) return false;
+  const { cluster } = context;
+  const lifted = (await hetznerClasses(context)).flatMap((storageClass) =>
+    Object.entries(classLimits(storageClass, largestAllowance.count, largestAllowance.totalGiB)),
+  );
+  const results: boolean[] = [];
+  for (const name of namespaces) {
+    // It owns no field, so the program or a chart can still own the namespace.
+    const object = { apiVersion: "v1", kind: "Namespace", metadata: { name } };
+    const manifest = { ...manifestOf(object, "namespaces"), manager: allowanceManager, object };
+    if (created.includes(name)) await createIfMissing(context, manifest);
+    const found = await cluster.find(manifest.path);
+    if (found === undefined || isDeleted(found) || labelOf(found, tenantLabel) !== "") continue;
+    const quota = await quotaIn(cluster, name);
+    const raised = lifted.filter(
+      ([key, limit]) => (parseQuantity(quota.spec?.hard?.[key]) ?? 0) < (parseQuantity(limit) ?? 0),
+    );
+    results.push(await raise(cluster, found, quota, Object.fromEntries(raised)));
+  }
+  await awaitLimits(context, namespaces);
   return results.includes(true);
 }
 

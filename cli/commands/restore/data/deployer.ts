@@ -1,4 +1,4 @@
-import { type Json, objectAt, textAt } from "../../../../config/base/json";
+import { type Json, objectAt, textAt, valueAt } from "../../../../config/base/json";
 import type { KubernetesObject } from "../../../../config/base/kubernetes/kinds/live";
 import { resourceType } from "../../../../config/base/pulumi/resourceTypes";
 import type { ProgramObject } from "../../../backups/loss/store";
@@ -21,12 +21,18 @@ export function programObject(urn: string, type: string, inputs: Json): ProgramO
   const object: KubernetesObject = objectAt(inputs);
   // A Helm release has no metadata.
   const ofRelease = textAt(inputs, "namespace");
+  const kind = type.replace(/.*:/, "");
+  const namespace = namespaceOf(object) || ofRelease || "default";
+  const isFixedNamespace =
+    kind === "Namespace" && annotationOf(object, "pulumi.com/autonamed") === "";
   return {
     urn,
-    kind: type.replace(/.*:/, ""),
-    namespace: namespaceOf(object) || ofRelease || "default",
+    kind,
+    namespace,
     name: nameOf(object),
     isAwaited: annotationOf(object, "pulumi.com/skipAwait") !== "true",
+    ...(isFixedNamespace && { createdNamespace: nameOf(object) }),
+    ...(valueAt(inputs, "createNamespace") === true && { createdNamespace: namespace }),
   };
 }
 

@@ -28,6 +28,7 @@ import { compareClaims, type Comparison } from "./comparison";
 import type { Deployer } from "./deployer";
 import { endBucketJobs, endJobs, wakeControllers } from "../../../backups/recovery/hold";
 import { NamespaceRestore } from "./namespace";
+import { makeRoomForOwner } from "./ownersClaims";
 import { enforce } from "../../../backups/recovery/policy";
 import { keepOptIns } from "../../../backups/recovery/sharedExport";
 import { featureNamespaces, isDeferred, type Stage } from "./stages";
@@ -219,7 +220,11 @@ class DataRestore {
     const urns = deferred.map(({ urn }) => urn);
     if (this.#runs.some((earlier) => earlier.every((urn) => urns.includes(urn)))) return;
     this.#runs.push(urns);
-    const makeRoom = (): Promise<boolean> => makeRoomFor(this.context, this.record.recovery);
+    const deployed = this.deployer.objects.filter((object) => !deferred.includes(object));
+    const makeRoom = async (): Promise<boolean> => {
+      const lackedForOwner = await makeRoomForOwner(this.context, deployed);
+      return (await makeRoomFor(this.context, this.record.recovery)) || lackedForOwner;
+    };
     const deploy = async (): Promise<void> => {
       // The engine writes past the client, which checks the lease here.
       await this.context.cluster.announce();
