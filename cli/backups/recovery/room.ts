@@ -246,15 +246,20 @@ export async function hasRaisedQuota(cluster: Cluster, namespace: string): Promi
   return quota !== undefined && isRaised(quota);
 }
 
+const labelledNamespaces = (cluster: Cluster): Promise<readonly KubernetesObject[]> =>
+  cluster.list("/api/v1/namespaces", { labelSelector: allowanceLabel });
+
+/** Whether `releaseRoom` has anything to do. */
+export const hasMadeRoom = async (cluster: Cluster): Promise<boolean> =>
+  (await labelledNamespaces(cluster)).length > 0 || (await allowanceQuotas(cluster)).some(isRaised);
+
 /** Leaves each allowance as the program states it, also those that a killed run has raised. The claims stay usable. */
 export async function releaseRoom({
   cluster,
   settings,
 }: Pick<Context, "cluster" | "settings">): Promise<void> {
   if (!hasVendor(settings, "hetzner")) return;
-  for (const labelled of await cluster.list("/api/v1/namespaces", {
-    labelSelector: allowanceLabel,
-  }))
+  for (const labelled of await labelledNamespaces(cluster))
     await setLabel(cluster, nameOf(labelled), null);
   for (const quota of (await allowanceQuotas(cluster)).filter(isRaised)) {
     const hard = statedLimits(quota);

@@ -18,6 +18,7 @@ import type { UpContext } from "./context";
 import { completeRecords } from "./dnsRecords";
 import { takeFirstBaseBackups } from "./firstBaseBackups";
 import { removeGatekeeperPolicies } from "./gatekeeperPolicies";
+import { releaseLeftRoom } from "./leftRoom";
 import type { Prepared } from "./prepare";
 import { resultScreen, vaultSetupFile } from "./result";
 import { uncoveredClaimTasks } from "./uncoveredClaims";
@@ -93,6 +94,9 @@ export async function finish(
     const snapshot = typeof status === "string" ? undefined : status.cluster;
     const resolving = await resolvingNames(settings, outputs, snapshot);
     if (snapshot) await requestCertificates(context, snapshot, resolving);
+    const ofAllowances = snapshot
+      ? [...(await releaseLeftRoom(context)), ...(await uncoveredClaimTasks(context))]
+      : [];
     const screen = resultScreen({
       stack,
       settings,
@@ -101,7 +105,7 @@ export async function finish(
       backup,
       isFirst,
       resolving,
-      tasks: [...(tasks ?? []), ...(snapshot ? await uncoveredClaimTasks(context) : [])],
+      tasks: [...(tasks ?? []), ...ofAllowances],
       changed: plan.resources
         .filter(({ action }) => action !== "same")
         .map(({ after }) => valueAt(after?.inputs, "metadata", "namespace")),
