@@ -4,16 +4,19 @@ import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parse } from "yaml";
 import { withScratchVolume } from "../../../cli/backups/data/scratchVolume";
+import { RestoreLease } from "../../../cli/backups/loss/lease";
 import type { DataContext } from "../../../cli/backups/loss/loss";
 import { apply, type Manifest, manifestOf } from "../../../cli/backups/loss/manifest";
 import { type LostClaim, type Recovery, RestoreRecord } from "../../../cli/backups/loss/record";
+import type { ProgramObject } from "../../../cli/backups/loss/store";
 import { createClaim } from "../../../cli/backups/recovery/claims";
 import { holdBack } from "../../../cli/backups/recovery/hold";
-import { releaseRoom } from "../../../cli/backups/recovery/room";
+import { hasMadeRoom, makeRoom, releaseRoom } from "../../../cli/backups/recovery/room";
 import { Progress } from "../../../cli/base/terminal/progress";
-import type { Deployer } from "../../../cli/commands/restore/data/deployer";
+import { type Deployer, programObject } from "../../../cli/commands/restore/data/deployer";
 import { restoreData } from "../../../cli/commands/restore/data/run";
 import type { Plan, PlannedResource } from "../../../cli/deploy/guard/plan";
+import { releaseLeftRoom } from "../../../cli/deploy/up/leftRoom";
 import { requireRoomForClaims, uncoveredClaimTasks } from "../../../cli/deploy/up/uncoveredClaims";
 import { statusThrough } from "../../../cli/health/status/clusterStatus";
 import type { VerifyContext } from "../../../cli/health/verify/check";
@@ -23,7 +26,9 @@ import { Application } from "../../../cli/stack/cluster/application";
 import { allowanceQuotas, isAllowanceRefusal } from "../../../cli/stack/cluster/hetznerClaims";
 import { nameOf, namespaceOf, storageClassOf, uidOf } from "../../../cli/stack/cluster/objects";
 import { storageClassesPath } from "../../../cli/stack/cluster/storageClasses";
-import { extended } from "../../../cli/stack/context";
+import { extended, type StackContext } from "../../../cli/stack/context";
+import { admissionPolicy } from "../../../config/base/kubernetes/admissionPolicy";
+import { tenantLabel } from "../../../config/base/kubernetes/tenantLabel";
 import {
   allowancePolicies,
   limitedClaimsPlugin,
@@ -38,7 +43,7 @@ import {
   allowanceQuota,
 } from "../../../config/model/storage/allowanceQuota";
 import { allowancesOf } from "../../../config/model/cluster/clusterAllowances";
-import type { Room } from "../../../config/model/storage/allowances";
+import { limitedClassesOf, type Room } from "../../../config/model/storage/allowances";
 import type { PlannedObject } from "../../../config/model/features/plan";
 import type { Settings } from "../../../config/sections/settings";
 import type { ControlPlane } from "../../../lab/controlPlane/controlPlane";
@@ -51,7 +56,18 @@ import { contextOfKubeconfig } from "../../harness/commandContext";
 
 const hcloud = "hcloud-volumes";
 const one: Room = { count: 1, totalGiB: 10 };
-const allowed = ["full", "over", "moved", "late", "tested", "listed", "watched", "grown"];
+const allowed = [
+  "full",
+  "over",
+  "moved",
+  "late",
+  "tested",
+  "listed",
+  "watched",
+  "grown",
+  "twice",
+  "left",
+];
 const settings: Settings = {
   ...exampleSettings(),
   hetznerVolumes: Object.fromEntries(allowed.map((name) => [name, one])),
@@ -117,12 +133,12 @@ describeWithControlPlane("the commands in a cluster with allowances", () => {
   const send = (object: JsonObject, manager = "kustomize-controller"): Promise<void> =>
     apply(context, manifestFor(object, manager));
 
-  const answerTo = (claim: JsonObject): Promise<string> =>
+  const answerTo = (claim: JsonObject, fieldManager = "kubectl"): Promise<string> =>
     context.cluster
       .ask({
         method: "POST",
         path: path.dirname(manifestFor(claim, "").path),
-        query: { dryRun: "All" },
+        query: { dryRun: "All", fieldManager },
         body: claim,
       })
       .then(() => "accepted", messageOf);
@@ -173,11 +189,14 @@ describeWithControlPlane("the commands in a cluster with allowances", () => {
   const begin = (recovery: Recovery, cluster = context.cluster): Promise<void> =>
     holdBack(extended(context, { cluster }), recovery, () => undefined);
 
-  async function finish(deploy: Deployer["deploy"] = () => Promise.resolve()): Promise<void> {
+  async function finish(
+    deploy: Deployer["deploy"] = () => Promise.resolve(),
+    objects: readonly ProgramObject[] = [],
+  ): Promise<void> {
     const progress = new Progress({ screen: { write: () => undefined } });
     const { failures } = await restoreData(
       context,
-      { objects: [], apps: [], deploy },
+      { objects, apps: [], deploy },
       { progress, skipped: [] },
     );
     expect(failures).toEqual([]);
@@ -206,7 +225,8 @@ describeWithControlPlane("the commands in a cluster with allowances", () => {
   }
 
   beforeAll(async () => {
-    controlPlane = await startAlone(directory, {}, [limitedClaimsPlugin([hcloud])]);
+    const limited = limitedClassesOf({ ...settings, hetznerVolumes: { "team/fast": one } });
+    controlPlane = await startAlone(directory, {}, [limitedClaimsPlugin(limited)]);
     const given = contextOfKubeconfig(controlPlane.adminKubeconfig);
     context = extended(given, { settings, identity: undefined });
     for (const name of [hcloud, "older"]) await send(classOf(name));
@@ -218,6 +238,10 @@ describeWithControlPlane("the commands in a cluster with allowances", () => {
   afterAll(async () => {
     await controlPlane.stop();
     rmSync(directory, { recursive: true, force: true });
+  });
+
+  it("accepts a claim at home whose class ends with the name of a class at Hetzner", async () => {
+    expect(await answerTo(claimOf("default/home", 10, "nfs-fast"))).toBe("accepted");
   });
 
   describe("a restore", () => {
@@ -338,6 +362,89 @@ describeWithControlPlane("the commands in a cluster with allowances", () => {
       for (const { path: own } of [claim, manifestFor(classOf("of-chart"), "")])
         await context.cluster.remove(own);
     });
+
+    it("lets the owner's charts have claims that nothing lists in their first run, but no tenant", async () => {
+      const labels = { [tenantLabel]: "a" };
+      await send({ ...namespaceNamed("tenant-a"), metadata: { name: "tenant-a", labels } });
+      await send(namespaceNamed("platform"));
+      const release = (namespace: string, createNamespace = false, parent = ""): ProgramObject =>
+        programObject(
+          `urn::::${parent}${resourceType.release}::${namespace}`,
+          resourceType.release,
+          { namespace, createNamespace },
+        );
+      const objects = [
+        release("hooked", true),
+        programObject("urn::::::coded", "kubernetes:core/v1:Namespace", namespaceNamed("coded")),
+        ...["coded", "tenant-a", "of-other-chart"].map((name) => release(name)),
+        release("[unknown]", true),
+        release("platform", false, `${resourceType.hybridCluster}$`),
+      ];
+      await begin(recoveryOf({ isNewCluster: true }));
+      let runs = 0;
+      await finish(async () => {
+        runs += 1;
+        await sleep(1_500);
+        for (const name of ["hooked", "coded"]) {
+          await send(namespaceNamed(name), "hybrid");
+          await send(claimOf(`${name}/of-hook`, 500), "helm");
+        }
+        for (const name of ["tenant-a", "platform"])
+          expect(await answerTo(claimOf(`${name}/more`))).toContain("has no allowance");
+      }, objects);
+      expect(runs).toBe(1);
+      // Helm refuses a chart whose Namespace exists.
+      expect(await context.cluster.find("/api/v1/namespaces/of-other-chart")).toBeUndefined();
+      for (const name of ["hooked", "coded"]) await expectStated(name);
+    });
+
+    it("makes the same room in two runs at once", async () => {
+      await withClaims("twice", claimOf("twice/a"));
+      const claims = [manifestFor(claimOf("twice/b"), "helm")];
+      await Promise.all([makeRoom(context, claims), makeRoom(context, claims)]);
+      await accepted(claimOf("twice/b"));
+      await expectRefusal(claimOf("twice/c", 1));
+      await Promise.all([releaseRoom(context), releaseRoom(context)]);
+      await expectStated("twice");
+    });
+
+    it("deletes no claim while the server refuses its room, and then continues", async () => {
+      const claims = await withClaims("denied", claimOf("denied/data"));
+      const policies = admissionPolicy({
+        name: "no-quotas",
+        resources: [{ group: "", resources: ["resourcequotas"] }],
+        refusals: [{ when: "request.namespace == 'denied'", message: "'no quota here'" }],
+      }).map((object) => manifestFor(plain(object), "owner"));
+      const isRefused = async (): Promise<boolean> =>
+        (await answerTo(quotaFor("denied", { count: 0, totalGiB: 0 }), allowanceManager)).includes(
+          "no quota here",
+        );
+      for (const policy of policies) await apply(context, policy);
+      await until("the policy", async () => (await isRefused()) || undefined);
+      const recovery = recoveryOf({ claims: claims.map((claim) => asLost(claim)) });
+      await expect(begin(recovery)).rejects.toThrow("no quota here");
+      expect(await uidsOf(claims)).toEqual(claims.map(({ uid }) => uid));
+      for (const policy of policies) await context.cluster.remove(policy.path);
+      await until("the end of the policy", async () => !(await isRefused()) || undefined);
+      await begin(recovery);
+      await finish();
+      await expectReplaced(claims);
+      await expectStated("denied");
+    });
+
+    it("makes room in a hundred namespaces with one wait", async () => {
+      const names = Array.from({ length: 100 }, (_, index) => `many-${index}`);
+      for (const name of names) await send(namespaceNamed(name));
+      const claims = names.map((name) => manifestFor(claimOf(`${name}/data`), "helm"));
+      const waits = jest.spyOn(context.wait, "until");
+      await makeRoom(context, claims);
+      expect(waits).toHaveBeenCalledTimes(1);
+      waits.mockRestore();
+      for (const claim of claims) await accepted(claim.object);
+      await releaseRoom(context);
+      expect(await hasMadeRoom(context.cluster)).toBe(false);
+      await expectStated("many-99");
+    });
   });
 
   it.each(["tested", "untested"])(
@@ -378,12 +485,77 @@ describeWithControlPlane("the commands in a cluster with allowances", () => {
   });
 
   describe("hybrid up", () => {
-    const upContext = () =>
-      ({
-        settings,
+    const said: string[] = [];
+    const upContext = (more: object = {}): StackContext =>
+      extended(context, {
         stack: "main",
-        administrator: () => Promise.resolve(context),
-      }) as unknown as Parameters<typeof uncoveredClaimTasks>[0];
+        progress: { say: (text: string) => said.push(text) },
+        administrator: () => Promise.resolve({ cluster: context.cluster, controlPlanes: [] }),
+        ...more,
+      }) as unknown as StackContext;
+
+    const planned = (type: string, action: string, inputs: JsonObject = {}): PlannedResource =>
+      ({
+        type,
+        action,
+        urn: `urn::::${resourceType.hetznerAllowances}$${type}::x`,
+        after: { inputs },
+      }) as unknown as PlannedResource;
+
+    it("puts back what a killed restore has left, but not while a restore holds its lease", async () => {
+      await withClaims("left", claimOf("left/a"));
+      await makeRoom(
+        context,
+        ["left/b", "default/a"].map((id) => manifestFor(claimOf(id), "helm")),
+      );
+      const lease = await RestoreLease.ofCluster(context, "main");
+      // The command waits for the next renewal, which shows that the holder is alive.
+      expect(await releaseLeftRoom(upContext())).toEqual([
+        expect.stringContaining("another command restores it"),
+      ]);
+      expect(await answerTo(claimOf("left/b"))).toBe("accepted");
+      await lease.release();
+      expect(await releaseLeftRoom(upContext())).toEqual([]);
+      for (const name of ["left", "default"]) await expectStated(name);
+    });
+
+    it("leaves the room in the cluster of a second stack, to which the owner's kubeconfig leads", async () => {
+      const other = await startAlone(path.join(directory, "other"));
+      try {
+        const second = extended(contextOfKubeconfig(other.adminKubeconfig), { settings });
+        const claims = [manifestFor(claimOf("default/a"), "helm")];
+        for (const own of [context, second]) await makeRoom(own, claims);
+        const look = (): Promise<unknown> =>
+          Promise.all([
+            allowanceQuotas(second.cluster),
+            second.cluster.find("/api/v1/namespaces/default"),
+          ]);
+        const before = await look();
+        expect(await releaseLeftRoom(upContext({ cluster: second.cluster }))).toEqual([]);
+        await expectStated("default");
+        expect(await look()).toEqual(before);
+        expect(await hasMadeRoom(second.cluster)).toBe(true);
+      } finally {
+        await other.stop();
+      }
+    });
+
+    it("stops if it cannot read the claims, unless the cluster is new or the plan can repair its access", async () => {
+      const silent = upContext({ administrator: () => Promise.reject(new Error("no response")) });
+      const check = (...others: readonly PlannedResource[]): Promise<void> =>
+        requireRoomForClaims(silent, {
+          stack: "main",
+          resources: [planned(resourceType.claim, "create", claimOf("grown/new")), ...others],
+        });
+      const deployed = planned(resourceType.quota, "same", quotaFor("grown"));
+      await expect(check(deployed, planned(resourceType.firewall, "same"))).rejects.toThrow(
+        /no response\nNothing was deployed. Fix: hybrid doctor/,
+      );
+      await check();
+      expect(said).toEqual([]);
+      await check(deployed, planned(resourceType.firewall, "update"));
+      expect(said).toEqual([expect.stringContaining("no response")]);
+    });
 
     it("lists the claims without cover, with lines that cover them", async () => {
       await withClaims("listed", claimOf("listed/a"), claimOf("listed/b", 15));
@@ -412,13 +584,6 @@ describeWithControlPlane("the commands in a cluster with allowances", () => {
 
     it("stops if the claim of a removed volume takes the room of a new one", async () => {
       await withClaims("grown", claimOf("grown/former"));
-      const planned = (type: string, action: string, inputs: JsonObject) =>
-        ({
-          type,
-          action,
-          urn: `urn::::${resourceType.hetznerAllowances}$${type}::x`,
-          after: { inputs },
-        }) as unknown as PlannedResource;
       const planOf = (claim: JsonObject, room: Room): Plan => ({
         stack: "main",
         resources: [
