@@ -29,3 +29,11 @@ sed -i -E 's/^(const (keyHandler|encryption)Timeout = ).*/\110 * time.Minute/' \
 network=$machined/pkg/controllers/network
 sed -i 's/if !link.TypedSpec().Physical()/& \&\& link.Metadata().ID() != "eth0"/' "$network/hardware_addr.go"
 sed -i -E 's/if (existing.Type != uint16.*) \{$/if existing.Attributes.Info.Kind != "tun" \&\& (\1) {/' "$network/link_spec.go"
+
+# The version of go-debug that Talos pins has its routes only for Go up to 1.26.
+debug=github.com/siderolabs/go-debug
+go -C "$module" mod download "$debug"
+cp -R "$(go -C "$module" list -m -f '{{.Dir}}' "$debug")" go-debug
+chmod -R u+w go-debug
+sed -i 's/ && !go1.27$//' go-debug/debug_on_124.go
+go mod edit -replace "$debug=./go-debug"
