@@ -56,7 +56,8 @@ const findings = (summary: string, rules: string, name: string): readonly string
 
 const namedNodes = (summary: string, name: string): readonly string[] =>
   findings(summary, "critical-services-stay-on-vps|heavy-services-stay-at-home", name).flatMap(
-    (message) => /may run on (.*?), expected/.exec(message)?.[1]?.split(", ") ?? [],
+    (message) =>
+      /may run on (.*?)(?: \(after .*?\))?, expected/.exec(message)?.[1]?.split(", ") ?? [],
   );
 
 /** The number and the GiB of the volumes of a site. */
