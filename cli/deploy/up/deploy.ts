@@ -1,4 +1,5 @@
 import type { RunOptions } from "../../../config/base/processes";
+import { skipping } from "../../../config/base/pulumi/skippedSteps";
 import { migratesVariable } from "../../../migrations/steps";
 import { runChecks } from "../../health/checks/runChecks";
 import { lock } from "../../health/doctor/lock";
@@ -55,7 +56,8 @@ function explainFailure(
 }
 
 /**
- * Deploys without another preview, and does not repeat its warnings. The caller has migrated the state.
+ * Deploys without another preview, and does not repeat its warnings. The caller has migrated the state, checked the
+ * bucket, and taken the backups before new versions.
  *
  * @throws Error after a failure or an interruption, when the state is backed up
  */
@@ -74,7 +76,7 @@ export async function deploy(
   // A second interrupt would kill the engine.
   const watch = new DeploymentWatch(context, plan, () => interruption.aborted || interruptEngine());
   const options: RunOptions = {
-    env: { ...process.env, [migratesVariable]: "true" },
+    env: { ...process.env, [migratesVariable]: "true", ...skipping(["backup", "bucket"]) },
     onStart: (engine) => (interruptEngine = () => engine.kill("SIGINT")),
     onOutput: (text) => {
       watch.steps.read(text);
