@@ -13,6 +13,8 @@ import { hasMountNamespace, mountNamespaceCommand, withDeclaredTools } from "./d
 
 // The manual's examples name real charts.
 process.env[downloadsVariable] ??= "local";
+// A drill's owner works on a laptop, and keeps backups in a folder. The drill `pipelines` sets the variable itself.
+delete process.env["CI"];
 
 entry(async (signal) => {
   const [, , name] = process.argv;

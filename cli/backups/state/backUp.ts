@@ -18,7 +18,7 @@ import { type Destination, destinationsOf, stackSettings } from "./destinations"
 import { type Stock, stockAt } from "./newest";
 import { nextGeneration } from "./nextGeneration";
 import { projectContent, projectLimitBytes } from "./projectContent";
-import type { StateBackupSettings } from "./settings";
+import { lastingSettings, type StateBackupSettings } from "./settings";
 import { removeExpired, uploadVerified } from "./upload";
 
 export type StateSource = Pick<
@@ -108,7 +108,7 @@ async function store(
 
 /** Lists the destinations. One that fails gets no backup, because it may have a newer one. */
 async function survey(context: StateSource, { settings, signal }: StateBackupRequest) {
-  const { all, problems } = await destinationsOf(context, settings, signal);
+  const { all, problems } = await destinationsOf(context, lastingSettings(settings), signal);
   const errors = [...problems];
   if (all.length + problems.length === 0) {
     errors.push(

@@ -4,7 +4,7 @@ import { z } from "zod";
 import { expectedValue } from "../../../config/problems/expectedValue";
 import { isRecord } from "../../../config/base/values";
 import { readYaml, schemaProblems, type YamlFile } from "../../base/files/yamlFile";
-import { BackupSettingsError } from "../../stack/bucket/backupError";
+import { BackupError, BackupSettingsError } from "../../stack/bucket/backupError";
 import { identityFile } from "../../stack/passphrase";
 import { isRecipient } from "./encryption";
 import { recipientOf } from "./identity";
@@ -80,6 +80,21 @@ const withoutEmptyKeys = (value: unknown): unknown =>
 
 /** The folder of a project for its backups, until the owner sets a remote. */
 export const localRemote = (directory: string): string => path.join(directory, "backups");
+
+/** Whether the remote is a folder of a CI runner. */
+export const endsWithRunner = ({ remote = "" }: StateBackupSettings): boolean =>
+  Boolean(process.env["CI"]) && path.isAbsolute(remote);
+
+/** The settings without a remote that ends with the runner. @throws BackupError if no other destination is left */
+export function lastingSettings(settings: StateBackupSettings): StateBackupSettings {
+  if (!endsWithRunner(settings)) return settings;
+  const { remote = "", ...others } = settings;
+  if (settings.usesBucket) return others;
+  throw new BackupError(
+    `remote: expected a destination that outlasts the CI runner, got the folder ${remote}`,
+    `set hybrid:backup, or a remote of rclone in ${settingsFile}. If the runner keeps this folder, write ":local:${remote}"`,
+  );
+}
 
 /** Whether a directory has `backup.yaml`, or the identity that gives its defaults. */
 export const hasSettings = (directory: string): boolean =>

@@ -14,7 +14,7 @@ import { readIdentities } from "../../backups/state/encryption";
 import { LaterReleaseError } from "../../backups/state/laterRelease";
 import { restoreAccess, restoreState } from "../../backups/state/restore";
 import { readBackup, selectStateBackup } from "../../backups/state/selectBackup";
-import { hasSettings } from "../../backups/state/settings";
+import { endsWithRunner, hasSettings } from "../../backups/state/settings";
 import { hasBucket } from "../../backups/state/stackBucket";
 import { UsageError } from "../../base/command/exitCodes";
 import { maximumTime } from "../../base/time";
@@ -127,6 +127,8 @@ export async function saveProgress(run: RestoreRun): Promise<void> {
   if (!hasBucket(directory, stack) && !hasSettings(directory)) return;
   const settings = await stackSettings(directory, stack, "backup");
   const used = settings.usesBucket ? { ...settings, remote: undefined } : settings;
+  // As without a destination, the restore continues.
+  if (endsWithRunner(used)) return;
   const log = (line: string): void => {
     progress.log(`${line}\n`);
   };

@@ -2,6 +2,7 @@ import { messageOf } from "../../../config/base/messageOf";
 import { sheetProblem } from "../../backups/sheet/record";
 import { backUpStateNow } from "../../backups/state/backUp";
 import { destinationsOf, isOnThisMachine, stackSettings } from "../../backups/state/destinations";
+import { lastingSettings } from "../../backups/state/settings";
 import { checkDestinations } from "../../health/doctor/stateBackup";
 import { indented, type UpContext } from "./context";
 
@@ -34,7 +35,9 @@ export async function backUpAfterRun(
   if (context.isSimulated) return {};
   const task = (cause: string): string =>
     `${risk}\n${indented(cause)}\nAfter the fix: hybrid state backup --stack ${stack}`;
-  const settings = await stackSettings(directory, stack, "backup").catch(messageOf);
+  const settings = await stackSettings(directory, stack, "backup")
+    .then(lastingSettings)
+    .catch(messageOf);
   if (typeof settings === "string") return { tasks: [task(settings)] };
   const log = (line: string): void => {
     progress.log(`${line}\n`);

@@ -14,6 +14,7 @@ import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { type Archive, readArchive } from "../../../cli/backups/state/archive";
 import { decrypt } from "../../../cli/backups/state/encryption";
 import { objectPath, readObjectPath, unverifiedPath } from "../../../cli/backups/state/objectName";
+import { lastingSettings } from "../../../cli/backups/state/settings";
 import { run } from "../../../config/base/processes";
 import type { StackInfo } from "../../../config/base/pulumi/cli";
 import { type Answer, pulumiProgram } from "../../support/fakePulumi";
@@ -245,5 +246,30 @@ describe("hybrid state backup", () => {
     const text = JSON.stringify({ version: 3, deployment: { pending_operations: pending } });
     const { stdout } = await backUp("--all", { answer: () => ({ stdout: text }) });
     expect(stdout).toMatch(/creating urn:half[^]*hybrid recover --stack prod/);
+  });
+});
+
+describe("in CI", () => {
+  beforeEach(() => {
+    process.env["CI"] = "true";
+  });
+  afterEach(() => {
+    delete process.env["CI"];
+  });
+
+  it("fails if its only destination is a folder, unless the owner writes it as the fix says", async () => {
+    const { code, stderr } = await backUp();
+    expect([code, stored()]).toEqual([1, []]);
+    expect(stderr).toContain(`outlasts the CI runner, got the folder ${remote}. Fix:`);
+    const [, kept = ""] = /write "(.*)"/.exec(stderr) ?? [];
+    expect(await backUp(`--all --remote ${kept}`)).toMatchObject({ code: 0 });
+    expect(verifiedStacks()).toEqual(["prod"]);
+  });
+
+  it("uses only the bucket beside a folder, and keeps a remote of rclone", () => {
+    const settings = { recipients: [], keep: { count: 1, days: 0 }, usesBucket: true } as const;
+    const remoteOf = (given: string) =>
+      lastingSettings({ ...settings, recipients: [], remote: given }).remote;
+    expect([remoteOf(remote), remoteOf("gdrive:state")]).toEqual([undefined, "gdrive:state"]);
   });
 });
