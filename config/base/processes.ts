@@ -175,3 +175,13 @@ export function runSync(
   if (error) return { code: 127, stdout: "", stderr: startError(error, program, cwd).message };
   return { code: exitCode(status, signal), stdout, stderr };
 }
+
+/** Also true for a process of another user. */
+export function processExists(pid: number): boolean {
+  try {
+    process.kill(pid, 0);
+    return true;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === "EPERM";
+  }
+}

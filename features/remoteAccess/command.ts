@@ -6,7 +6,7 @@ import { exitCodes, UsageError } from "../../cli/base/command/exitCodes";
 import { rewriteFile } from "../../cli/base/files/newFile";
 import type { FeatureInvocation } from "../../cli/stack/featureCommand";
 import { withListEntry } from "../../cli/stack/project/stackEdit";
-import { writeAtomically } from "../../cli/base/files/atomicFile";
+import { replaceFile } from "../../config/base/replaceFile";
 import { keysFolder } from "../../cli/stack/passphrase";
 import { FixableError } from "../../config/base/fixableError";
 import { type Json, textAt } from "../../config/base/json";
@@ -130,7 +130,7 @@ export async function addDevice(context: Context): Promise<number> {
     rmSync(path.join(directory, folder, name), { force: true });
   mkdirSync(path.join(directory, folder), { recursive: true, mode: 0o700 });
   for (const [name, content] of Object.entries(files))
-    writeAtomically(path.join(directory, folder, name), content, 0o600);
+    replaceFile(path.join(directory, folder, name), content, 0o600);
   rewriteFile(path.join(directory, stackFile), text);
   const { stdout } = terminal.streams;
   // The QR code needs its colors.

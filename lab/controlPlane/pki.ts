@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import path from "node:path";
 import { IPv4 } from "ipaddr.js";
-import { writeAtomically } from "../../cli/base/files/atomicFile";
+import { replaceFile } from "../../config/base/replaceFile";
 import { Authority, type SignedCertificate } from "../../simulation/certificates";
 import { type ControlPlaneSecrets, type KeyPair, pemOf } from "../../simulation/talos/secrets";
 
@@ -84,7 +84,7 @@ export class Pki {
   }
 
   #write(name: string, text: string): void {
-    writeAtomically(this.file(name), text, 0o600);
+    replaceFile(this.file(name), text, 0o600);
   }
 
   #writePair(name: string, { certificatePem, privateKeyPem }: SignedCertificate): void {

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { writeAtomically } from "../../cli/base/files/atomicFile";
+import { replaceFile } from "../../config/base/replaceFile";
 import { messageOf } from "../../config/base/messageOf";
 import { type DesiredLab, emptyLab, type ReadDesired } from "../../simulation/desiredLab";
 import { MachineApis } from "../../simulation/machineApi/machineApis";
@@ -206,7 +206,7 @@ export class Supervisor {
       problems,
     };
     const text = `${JSON.stringify(status, null, 2)}\n`;
-    if (text !== this.#written) writeAtomically(statusFile(directory), text);
+    if (text !== this.#written) replaceFile(statusFile(directory), text);
     this.#written = text;
   }
 }

@@ -3,8 +3,8 @@ import path from "node:path";
 import { FixableError } from "../../../config/base/fixableError";
 import { journalName } from "../../../config/base/pulumi/restoreRun";
 import { messageOf } from "../../../config/base/messageOf";
+import { replaceFile } from "../../../config/base/replaceFile";
 import { withAllLists } from "../../../migrations/operations/restorePlan";
-import { replaceFile } from "../../base/files/newFile";
 import type { Invocation } from "../../stack/command";
 import type { Recovery } from "./record";
 

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { isOlder } from "../../../config/base/versions";
+import { replaceFile } from "../../../config/base/replaceFile";
 import { recordWithoutVersion, type SheetRecord } from "../../../migrations/backups/sheetRecord";
 import { checksumOf } from "../../base/files/checksum";
-import { replaceFile } from "../../base/files/newFile";
 import type { StackContext } from "../../stack/context";
 import { createKeysFolder } from "../../stack/keysFolder";
 import { keyFilesOf, keysFolder, saltOfStackFile } from "../../stack/passphrase";

@@ -1,7 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { decodeText } from "../../../config/file/yamlText";
-import { createFile, replaceFile } from "../../base/files/newFile";
+import { replaceFile } from "../../../config/base/replaceFile";
+import { createFile } from "../../base/files/newFile";
 import { shellWord } from "../../base/terminal/shell";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { StackContext } from "../../stack/context";

@@ -2,12 +2,12 @@ import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { removedImports } from "../../../migrations/project/removedImports";
 import { checksumOf } from "../../base/files/checksum";
-import { replaceFile } from "../../base/files/newFile";
 import { tryRead } from "../../base/files/tryRead";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { StackContext } from "../../stack/context";
 import { projectContent } from "./projectContent";
 import { projectImports, publicModules } from "./projectImports";
+import { replaceFile } from "../../../config/base/replaceFile";
 
 /* The edits that a restored project needs before it runs with this release. */
 

@@ -1,9 +1,10 @@
 import path from "node:path";
-import { isTaken, replaceFile } from "../../base/files/newFile";
+import { isTaken } from "../../base/files/newFile";
 import type { StackContext } from "../../stack/context";
 import { privateMode } from "../../stack/keysFolder";
 import { editableNpmrc, npmrcName, withMissingSettings } from "../../stack/project/npmrc";
 import type { Archive } from "./archive";
+import { replaceFile } from "../../../config/base/replaceFile";
 
 /**
  * Restores `.npmrc` as a private file, because it can hold a token. A file that exists is how this machine reaches

@@ -3,7 +3,7 @@ import path from "node:path";
 import { journalName } from "../../../config/base/pulumi/restoreRun";
 import { staysInside } from "../../../config/file/projectFile";
 import { stackNames } from "../../../config/base/pulumi/stackNames";
-import { replaceFile } from "../../base/files/newFile";
+import { replaceFile } from "../../../config/base/replaceFile";
 import { tryRead } from "../../base/files/tryRead";
 import type { StackContext } from "../../stack/context";
 import { createKeysFolder, privateMode } from "../../stack/keysFolder";

@@ -3,7 +3,7 @@ import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { staysInside } from "../../../config/file/projectFile";
 import { parseYaml } from "../../../config/file/yamlText";
-import { replaceFile } from "../../base/files/newFile";
+import { replaceFile } from "../../../config/base/replaceFile";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { StackContext } from "../../stack/context";
 import { stackFileOf } from "../../stack/project/pulumiFiles";

@@ -3,6 +3,7 @@ import path from "node:path";
 import { FixableError } from "../../../config/base/fixableError";
 import { program } from "../../../config/base/root";
 import { stackNames } from "../../../config/base/pulumi/stackNames";
+import { replaceFile } from "../../../config/base/replaceFile";
 import { readSheet } from "../../backups/sheet/readSheet";
 import { sheetFile } from "../../backups/sheet/sheet";
 import { isOlderThanRunning } from "../../backups/state/runningRelease";
@@ -15,7 +16,6 @@ import {
 import { hybridSource } from "../../backups/state/hybridSource";
 import { moveLocalRemote } from "../../backups/state/restoreProject";
 import { UsageError } from "../../base/command/exitCodes";
-import { replaceFile } from "../../base/files/newFile";
 import { maximumTime } from "../../base/time";
 import { installArguments } from "../../stack/project/npmrc";
 import { selectStack } from "../../stack/selectStack";

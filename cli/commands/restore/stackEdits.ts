@@ -1,6 +1,7 @@
-import { type Change, typeOption } from "../../../config/problems/fix";
+import type { Change } from "../../../config/problems/fix";
 import { fullKey } from "../../../config/file/stackKeys";
 import { extended } from "../../stack/context";
+import { changeSettings } from "../../stack/project/editWithPulumi";
 import { StackSecrets } from "../../stack/project/stackSecrets";
 import type { RestoreRun } from "./context";
 
@@ -32,24 +33,7 @@ export const editLines = ({ changes, secrets }: StackEdits): readonly string[] =
 ];
 
 export async function applyEdits(run: RestoreRun, { changes, secrets }: StackEdits): Promise<void> {
-  for (const { path, value } of changes) {
-    const key = `hybrid:${path}`;
-    await run.pulumi.runOrFail(
-      value === undefined
-        ? ["config", "rm", "--path", key]
-        : [
-            "config",
-            "set",
-            "--path",
-            "--plaintext",
-            ...typeOption(value).split(" ").filter(Boolean),
-            // A certificate starts with hyphens.
-            ...(`${value}`.startsWith("-") ? ["--"] : []),
-            key,
-            `${value}`,
-          ],
-    );
-  }
+  await changeSettings(run, changes);
   for (const [key, value] of Object.entries(secrets)) {
     await new StackSecrets(run).set(key.includes(":") ? key : fullKey(key), value);
   }

@@ -3,11 +3,11 @@ import path from "node:path";
 import { recordSheet } from "../../backups/sheet/record";
 import { formatSheet, sheetFile } from "../../backups/sheet/sheet";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
-import { replaceFile } from "../../base/files/newFile";
 import type { Invocation } from "../../stack/command";
 import { createKeysFolder, privateMode } from "../../stack/keysFolder";
 import { identityFile } from "../../stack/passphrase";
 import { collectSheet } from "../../backups/sheet/collect";
+import { replaceFile } from "../../../config/base/replaceFile";
 
 export async function run(
   invocation: Invocation<{ readonly save: boolean; readonly identity: string | undefined }>,

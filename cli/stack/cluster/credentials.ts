@@ -1,6 +1,7 @@
-import { chmodSync, rmSync, writeFileSync } from "node:fs";
+import { rmSync } from "node:fs";
 import path from "node:path";
 import { administratorValidity } from "../../../components/certificates/validity";
+import { replaceFile } from "../../../config/base/replaceFile";
 import type { StackContext } from "../context";
 import { createKeysFolder, privateMode } from "../keysFolder";
 import { credentialsFile } from "./credentialFiles";
@@ -22,15 +23,12 @@ export async function writeCredentials(
   const files = await filesFromState(stack, settings, state, now);
   createKeysFolder(directory);
   for (const kind of ["kubeconfig", "talosconfig"] as const) {
-    for (const name of [credentialsFile(stack, kind), kind]) {
-      writeFileSync(path.join(directory, name), files[kind], { mode: privateMode });
-      // `mode` applies to new files only.
-      chmodSync(path.join(directory, name), privateMode);
-    }
+    for (const name of [credentialsFile(stack, kind), kind])
+      replaceFile(path.join(directory, name), files[kind], privateMode);
   }
   const forPeople = loginKubeconfig(stack, settings, state);
   // The login file of another stack must not stay beside the new files.
   if (forPeople === undefined) rmSync(path.join(directory, loginFile), { force: true });
-  else writeFileSync(path.join(directory, loginFile), forPeople);
+  else replaceFile(path.join(directory, loginFile), forPeople);
   return administratorValidity(now).notAfter.toISOString().slice(0, 10);
 }

@@ -6,6 +6,7 @@ import { readParsedStack } from "../../../config/file/stackFile";
 import type { ParsedStackFile } from "../../../config/file/parsedStackFile";
 import { features } from "../../../features";
 import type { StackContext } from "../context";
+import { editWithPulumi } from "./editWithPulumi";
 
 export type SecretState = "set" | "missing" | "not encrypted";
 
@@ -30,17 +31,18 @@ export class StackSecrets {
     if (misread.length > 0) throw new ConfigError(misread, this.context.stack, this.file);
   }
 
-  public async set(key: string, value: string): Promise<void> {
-    const { code, stderr } = await runPulumi(["config", "set", "--secret", key], {
-      stack: this.context.stack,
-      cwd: this.context.directory,
-      run: this.context.run,
-      // Pulumi removes one line end.
-      input: `${value}\n`,
-      interrupts: "nobody",
+  public set(key: string, value: string): Promise<void> {
+    return editWithPulumi(this.context, async (onCopy) => {
+      const { code, stderr } = await runPulumi(["config", "set", ...onCopy, "--secret", key], {
+        stack: this.context.stack,
+        cwd: this.context.directory,
+        run: this.context.run,
+        // Pulumi removes one line end.
+        input: `${value}\n`,
+        interrupts: "nobody",
+      });
+      if (code !== 0) throw new Error(`${key}: was not set: ${this.#explain(stderr)}`);
     });
-    if (code === 0) return;
-    throw new Error(`${key}: was not set: ${this.#explain(stderr)}`);
   }
 
   #explain(stderr: string): string {

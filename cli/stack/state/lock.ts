@@ -3,6 +3,7 @@ import { hostname } from "node:os";
 import type { PulumiCli } from "../../../config/base/pulumi/cli";
 import type { ExportedState } from "../../../config/base/pulumi/state";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { processExists } from "../../../config/base/processes";
 import { tryRead, tryReadJson } from "../../base/files/tryRead";
 import { backendFiles } from "./backendFiles";
 import { RecoveryError } from "./engine";
@@ -23,15 +24,6 @@ export function removeCorruptAttributes(backendUrl: string): readonly string[] {
   return corrupt;
 }
 
-const exists = (pid: number): boolean => {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    return error instanceof Error && "code" in error && error.code === "EPERM";
-  }
-};
-
 /**
  * A killed process keeps its pid until a parent reaps it. PID 1 of a container may never do that.
  * Linux also gives this state to a process whose other threads still run.
@@ -49,7 +41,7 @@ interface LockHolder {
 
 /** Whether a process ran on this machine and has ended. */
 export const isDeadLocalProcess = ({ host, pid }: LockHolder): boolean =>
-  host === hostname() && (isZombie(pid) || !exists(pid));
+  host === hostname() && (isZombie(pid) || !processExists(pid));
 
 const holdersIn = (output: string): readonly LockHolder[] =>
   [...output.matchAll(/created by [^@\s]+@(\S+) \(pid (\d+)\)/g)].map(([, host = "", pid]) => ({

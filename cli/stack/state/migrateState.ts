@@ -7,8 +7,8 @@ import {
   pendingOperations,
   type StateResource,
 } from "../../../config/base/pulumi/state";
+import { replaceFile } from "../../../config/base/replaceFile";
 import { dueChanges, dueSteps, titlesOf } from "../../../migrations/steps";
-import { replaceFile } from "../../base/files/newFile";
 import type { StackContext } from "../context";
 import { createPrivateFolder, privateMode } from "../keysFolder";
 import { keysFolder } from "../passphrase";

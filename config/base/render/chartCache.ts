@@ -1,8 +1,9 @@
-import { hash, randomUUID } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { hash } from "node:crypto";
+import { readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { isExactVersion } from "../../../catalog/chartVersion";
 import { cacheDirectory } from "../cacheDirectory";
+import { replaceFile } from "../replaceFile";
 import type { ChartSource } from "./chartSource";
 
 /* A cache that cannot be read or written only costs time. It has no entry for a version range. */
@@ -25,14 +26,10 @@ export function cachedArchive(source: ChartSource): Buffer | undefined {
 /** Another run sees the entry only when it is complete. */
 export function keepInCache(source: ChartSource, archive: Buffer): void {
   const entry = entryOf(source);
-  if (entry === undefined) return;
-  const unfinished = `${entry}.${randomUUID()}`;
   try {
-    mkdirSync(path.dirname(entry), { recursive: true });
-    writeFileSync(unfinished, archive);
-    renameSync(unfinished, entry);
+    if (entry !== undefined) replaceFile(entry, archive);
   } catch {
-    if (existsSync(unfinished)) rmSync(unfinished);
+    // The next run downloads the chart again.
   }
 }
 

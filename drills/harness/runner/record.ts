@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { writeAtomically } from "../../../cli/base/files/atomicFile";
+import { replaceFile } from "../../../config/base/replaceFile";
 import { runSync } from "../../../config/base/processes";
 import { root } from "../../../config/base/root";
 import { UsageError } from "../entry";
@@ -52,7 +52,7 @@ export function record(file: string, row: Row): void {
   const lines = [...rows.set(row.drill, row).values()].map((one) =>
     [one.drill, one.commit, one.ended, one.outcome, one.checks, one.processorSeconds].join("\t"),
   );
-  writeAtomically(file, `${[header, ...lines.toSorted()].join("\n")}\n`);
+  replaceFile(file, `${[header, ...lines.toSorted()].join("\n")}\n`);
 }
 
 /** The last commit that changed more than the record, so that committing a result does not outdate it. */

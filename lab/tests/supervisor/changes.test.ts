@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { writeAtomically } from "../../../cli/base/files/atomicFile";
+import { replaceFile } from "../../../config/base/replaceFile";
 import { readDesired } from "../../../simulation/desired";
 import { Store, writeAheadLog } from "../../../simulation/store";
 import { Changes } from "../../supervisor/changes";
@@ -35,7 +35,7 @@ it("reports each replacement of a file", async () => {
   const file = path.join(directory, "status.json");
   endWatch = changes.watchFile(file);
   for (const text of ["first", "second"]) {
-    writeAtomically(file, text);
+    replaceFile(file, text);
     expect(await isNotified()).toBe(true);
   }
 });

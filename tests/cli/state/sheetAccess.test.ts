@@ -102,7 +102,13 @@ const rclone: FakeProgram = ([verb, place = ""], { env = {} }) => {
 
 const pulumi: FakeProgram = (all, options) =>
   pulumiProgram(imported ? [{ name: "prod" }] : [], (args, { input }) => {
-    if (args[0] === "config") edits.push([...args.slice(1), input ?? ""].join(" ").trim());
+    if (args[0] === "config")
+      edits.push(
+        [...args.slice(1), input ?? ""]
+          .join(" ")
+          .replace(/ --config-file \S+/, "")
+          .trim(),
+      );
     if (args[1] === "import") imported = String(input);
     return { stdout: imported };
   })(all, options);

@@ -42,7 +42,7 @@ describe("the stack file of a backup", () => {
   });
 
   it("is restored after a killed restore left an incomplete file", () => {
-    writeFileSync(`${file}.hybrid-init`, "encryp");
+    writeFileSync(`${file}.hybrid-99999999-0123abcd`, "encryp");
     restore();
     expect(readFileSync(file, "utf8")).toBe(text);
     expect(readdirSync(directory)).toEqual(["Pulumi.prod.yaml"]);
