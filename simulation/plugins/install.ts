@@ -1,16 +1,9 @@
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  realpathSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, realpathSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
 import { type PluginName, pluginNames, plugins as pins } from "../../catalog/plugins";
 import { program } from "../../config/base/root";
+import { replaceFile } from "../../config/base/replaceFile";
 
 const shellQuoted = (word: string): string => `'${word.replaceAll("'", String.raw`'\''`)}'`;
 
@@ -40,9 +33,7 @@ export function installPlugin(home: string, name: PluginName, command: readonly 
   const file = pluginFile(home, name);
   // This file marks an incomplete installation.
   rmSync(`${path.dirname(file)}.partial`, { force: true });
-  mkdirSync(path.dirname(file), { recursive: true });
-  writeFileSync(file, `#!/bin/sh\nexec ${command.map(shellQuoted).join(" ")} "$@"\n`);
-  chmodSync(file, 0o755);
+  replaceFile(file, `#!/bin/sh\nexec ${command.map(shellQuoted).join(" ")} "$@"\n`, 0o755);
 }
 
 export interface Installation {

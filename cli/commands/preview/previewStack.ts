@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { formatProblem } from "../../../config/problems/configError";
 import { notesWithoutState } from "../../../migrations/state/databases";
@@ -8,24 +8,19 @@ import { type Json, objectAt } from "../../../config/base/json";
 import { factsVariable, parseFacts } from "../../../config/base/pulumi/runFacts";
 import { refuseMisreadValues } from "../../../config/file/rewriteGuard";
 import type { Settings } from "../../../config/sections/settings";
-import { readParsedStack, readStackFile, StackFileError } from "../../../config/file/stackFile";
+import { readParsedStack, readStackFile } from "../../../config/file/stackFile";
 import { parseSection, parseStackFile } from "../../../config/file/stackText";
 import { features } from "../../../features";
 import { policyKey } from "../../../policies/engine/stackFileLine";
-import {
-  dummyStackFile,
-  encryptionSaltOf,
-  refuseSecretsInClear,
-} from "../../../simulation/engine/dummyStack";
-import { makeStack } from "../../../simulation/engine/makeStack";
+import { dummyStackFile, refuseSecretsInClear } from "../../../simulation/engine/dummyStack";
 import { offlinePreviewVariable } from "../../../config/base/pulumi/simulatedRun";
 import { offlineEnvironment } from "../../../simulation/engine/offlineEnvironment";
 import { installPlugins } from "../../../simulation/plugins/install";
 import { Store } from "../../../simulation/store";
 import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
+import { replaceFile } from "../../../config/base/replaceFile";
 import { migratesVariable } from "../../../migrations/steps";
 import { Progress } from "../../base/terminal/progress";
-import { shellWord } from "../../base/terminal/shell";
 import { readPlan } from "../../deploy/guard/readPlan";
 import { withEditedKeys } from "../../deploy/preview/editedKeys";
 import { readEvents } from "../../deploy/preview/events";
@@ -33,6 +28,7 @@ import { previewReport } from "../../deploy/preview/report";
 import { guardPlan } from "../../deploy/up/guard";
 import type { StackContext } from "../../stack/context";
 import { checkBeforePreview } from "./checks";
+import { offlineStackSalt } from "./offlineStack";
 import { hasRenderers, installMissedRenderers } from "./renderers";
 import { provideSnapshot } from "./simulatedSnapshot";
 import { summaryOf } from "./summary";
@@ -198,7 +194,7 @@ export async function offlinePreview(
   options: readonly string[],
   summaryFile?: string,
 ): Promise<number> {
-  const { directory: root, stack, terminal, pulumi } = context;
+  const { directory: root, stack, terminal } = context;
   const written = readStackFile(root, stack);
   // The preview itself gets a copy with dummies, in which all values are written anew.
   checkWithEngine(stack, written);
@@ -206,10 +202,11 @@ export async function offlinePreview(
   refuseSecretsInClear(text, stack, features);
   const settings = await checkBeforePreview(text, context, { isLive: false });
   const work = path.join(root, ".lab", "preview");
-  const directories = { home: path.join(work, "home"), state: path.join(work, "state") };
-  mkdirSync(directories.state, { recursive: true });
+  const directories = { home: path.join(work, "home"), state: path.join(work, "stacks", stack) };
   const world = new Store(installPlugins(directories));
-  provideSnapshot(world, text);
+  world.transaction(() => {
+    provideSnapshot(world, text);
+  });
   world.close();
   const env = {
     ...offlineEnvironment(root, directories, process.env),
@@ -217,25 +214,8 @@ export async function offlinePreview(
   };
 
   const configFile = path.join(work, `${stack}.config.yaml`);
-  const stackFile = await makeStack({
-    root,
-    directory: work,
-    stack,
-    pulumi: async (init) => {
-      const { code, stderr } = await pulumi
-        .with({ stack: undefined, cwd: work, env, interrupts: "program" })
-        .run(init);
-      if (code !== 0) {
-        terminal.streams.stderr.write(stderr);
-        throw new StackFileError(
-          "'pulumi stack init' failed",
-          `rm -r ${shellWord(work)}, then run the command again`,
-        );
-      }
-    },
-  });
-  const salt = encryptionSaltOf(readFileSync(stackFile, "utf8"));
-  writeFileSync(configFile, dummyStackFile(text, salt, features));
+  const salt = await offlineStackSalt(context, directories);
+  replaceFile(configFile, dummyStackFile(text, salt, features));
   const code = await runPreview(context, options, settings, {
     args: ["--config-file", configFile],
     env,
