@@ -1,11 +1,10 @@
-import { isUtf8 } from "node:buffer";
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import path from "node:path";
 import { editFix, entryEditFix, type Fix, textFix } from "../problems/fix";
 import { nearest } from "../base/nearest";
 import { formatValue, type Problem } from "../problems/problem";
 import { formatCount } from "./yamlLimits";
-import { decodeText } from "./yamlText";
+import { decodeText, exactText, isMisdecoded } from "./yamlText";
 
 type Failure = Pick<Problem, "message"> & Fix;
 
@@ -21,13 +20,6 @@ function similarFile(directory: string, name: string): string | undefined {
   const names = readdirSync(parent);
   const meant = names.includes(base) ? base : nearest(base, names);
   return meant === undefined ? undefined : path.posix.join(dir, meant);
-}
-
-/** The first line that is not text in UTF-8, or in UTF-16 with a byte order mark. */
-function invalidLine(bytes: Buffer, text: string): number | undefined {
-  const invalid = isUtf8(bytes) ? /\0/ : /[\uFFFD\0]/;
-  const index = text.search(invalid);
-  return index < 0 ? undefined : text.slice(0, index).split("\n").length;
 }
 
 function read(directory: string, name: string, maximumBytes: number): string | Failure {
@@ -64,8 +56,8 @@ function read(directory: string, name: string, maximumBytes: number): string | F
   }
   const bytes = readFileSync(file);
   const text = decodeText(bytes).replaceAll("\r\n", "\n");
-  const line = invalidLine(bytes, text);
-  if (line === undefined) return text;
+  if (exactText(bytes) !== undefined) return text;
+  const line = text.split("\n").findIndex(isMisdecoded) + 1;
   return {
     message: `expected a text in UTF-8, got ${got}, whose line ${line} is binary or has another encoding`,
     ...textFix(`save ${name} as UTF-8`),

@@ -1,4 +1,3 @@
-import { isUtf8 } from "node:buffer";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import type { Features } from "../model/features/feature";
@@ -7,7 +6,7 @@ import { stackNames } from "../base/pulumi/stackNames";
 import { parseStackFile } from "./stackText";
 import type { ParsedStackFile } from "./parsedStackFile";
 import { sizeError } from "./yamlLimits";
-import { decodeText, encodingErrors } from "./yamlText";
+import { decodeText, encodingErrors, exactText } from "./yamlText";
 
 /** A stack file that is missing or cannot be parsed. Without a fix, its problem may list several problems with theirs. */
 export class StackFileError extends FixableError {
@@ -28,7 +27,7 @@ function readWith(file: string, parse: (text: string) => ParsedStackFile): Parse
   const bytes = readFileSync(file);
   const text = decodeText(bytes);
   // The engine rejects another encoding even in a comment.
-  const [encodingError] = isUtf8(bytes) && !text.includes("\0") ? [] : encodingErrors(text);
+  const [encodingError] = exactText(bytes) === undefined ? encodingErrors(text) : [];
   if (encodingError !== undefined) throw refusal(encodingError);
   try {
     return parse(text);

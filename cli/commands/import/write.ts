@@ -5,6 +5,7 @@ import { projectDirectory } from "../../../config/base/root";
 import { readParsedStack, readStackFile } from "../../../config/file/stackFile";
 import type { ParsedStackFile } from "../../../config/file/parsedStackFile";
 import { textOrEmpty, valueAt } from "../../../config/base/values";
+import { isMisdecoded } from "../../../config/file/yamlText";
 import { features } from "../../../features";
 import { UsageError } from "../../base/command/exitCodes";
 import { rewriteFile } from "../../base/files/newFile";
@@ -72,6 +73,11 @@ export class TargetStack {
       throw refusal(`hybrid:apps already has ${taken.join(", ")}`, fix);
     }
     const values = new Map([...translation.secrets].map(([key, value]) => [`apps:${key}`, value]));
+    for (const [key, value] of values) {
+      if (!isMisdecoded(value)) continue;
+      const reason = `${key}: expected a text in UTF-8, got binary data or another encoding`;
+      throw refusal(reason, "save the file with this value as UTF-8");
+    }
     const entries = translation.apps.map(({ entry }) => compact(entry));
     const text = withAdditions(file, {
       entries,

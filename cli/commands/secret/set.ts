@@ -1,16 +1,12 @@
-import { messageOf } from "../../../config/base/messageOf";
 import { nearest } from "../../../config/base/nearest";
 import { coreSecrets, type SecretSpec } from "../../../config/base/secrets/coreSecrets";
 import { certifiedFingerprint, sealingKeysIn } from "../../../config/base/secrets/sealingKeys";
 import { fullKey, shortKey } from "../../../config/file/stackKeys";
-import { decodeText } from "../../../config/file/yamlText";
 import { features } from "../../../features";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
-import type { Invocation } from "../../stack/command";
 import { StackSecrets } from "../../stack/project/stackSecrets";
 import { addSealingKeys } from "./addSealingKeys";
-
-type SetInvocation = Invocation<{ readonly fromFile: string | undefined }>;
+import { readValue, type SetInvocation } from "./readValue";
 
 const knownSecrets: readonly SecretSpec[] = [
   ...coreSecrets,
@@ -29,33 +25,6 @@ function specOf(word: string): SecretSpec | undefined {
   const fix =
     meant === undefined ? "use a key of 'hybrid secret list'" : `hybrid secret set ${meant}`;
   throw new UsageError("key: expected a secret of the stack file, or apps:<key>", fix);
-}
-
-async function readValue(
-  { stack, options: { fromFile }, terminal }: SetInvocation,
-  key: string,
-  spec?: SecretSpec,
-): Promise<string> {
-  const file = fromFile ?? "-";
-  if (file !== "-" || !terminal.isInteractive) {
-    const bytes = await terminal.read(file, 1_048_576).catch((error: unknown) => {
-      if (file === "-") throw error;
-      throw new UsageError(`--from-file: ${messageOf(error)}`, "correct the path");
-    });
-    if (bytes !== undefined) return decodeText(bytes);
-    throw new UsageError(`${key}: expected at most 1 MiB, got more`, "give only the secret");
-  }
-  if (spec?.file === undefined) return terminal.prompt(key, { isHidden: true });
-  throw new UsageError(
-    `${key}: has several lines`,
-    `hybrid secret set ${key} --from-file ${spec.file} --stack ${stack}`,
-  );
-}
-
-/** Removes what an editor or a clipboard has added. The password of an application may have spaces at its ends. */
-function cleanValue(text: string, spec?: SecretSpec): string {
-  if (spec === undefined) return text.replace(/\r?\n$/, "");
-  return text.replaceAll("\r\n", "\n").trim();
 }
 
 /** The controller of Sealed Secrets crashes at its start with any other value. */
@@ -79,7 +48,7 @@ export async function run(invocation: SetInvocation): Promise<number> {
   const key = shortKey(word);
   const secrets = new StackSecrets(invocation);
   secrets.refuseMisreadValues();
-  const value = cleanValue(await readValue(invocation, key, spec), spec);
+  const value = await readValue(invocation, key, spec);
   if (value.trim() === "") {
     throw new UsageError(
       `${key}: expected a value, got none`,

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { formatValue } from "../../../config/problems/problem";
-import { decodeText } from "../../../config/file/yamlText";
+import { decodeText, isMisdecoded } from "../../../config/file/yamlText";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Choice, Dialog, Prompts } from "../../base/terminal/dialog";
 import { UnavailableError } from "../../base/unavailableError";
@@ -148,7 +148,14 @@ export class Interview {
   /** @param beforePrompt explains where the secret comes from */
   public secret<T>(key: QuestionKey, read: Read<T>, beforePrompt?: () => void): Promise<T> {
     let explain = beforePrompt;
-    return this.#answer(key, {}, read, async (prompts, rejected) => {
+    const readExact: Read<T> = (answer) => {
+      if (!isMisdecoded(answer)) return read(answer);
+      throw new InvalidAnswer(
+        "expected a text in UTF-8, got binary data or another encoding",
+        "give it in UTF-8",
+      );
+    };
+    return this.#answer(key, {}, readExact, async (prompts, rejected) => {
       if (rejected !== undefined && !(rejected.error instanceof InvalidAnswer)) {
         const next = await prompts.one("After the fix:", [
           { value: "again", label: "Check the token again" },

@@ -186,3 +186,12 @@ describe.each([
     expect((await write({ yes }, yes ? "" : "yes\n"))[0]).toContain("Stored encrypted: apps:");
   });
 });
+
+it.each<readonly [string, Files]>([
+  ["Windows-1252 after a #", { ".env": Buffer.from('UNSET="a #Grüße"\n', "latin1") }],
+  ["a NUL", { "compose.yaml": compose.replace("hunter2", "hunter\\0") }],
+])("stores no secret with %s", async (_, files) => {
+  prepare(`${head}  hybrid:a: 1\n`, files);
+  await expect(write()).rejects.toThrow(/apps:shop\w+: expected a text in UTF-8/);
+  expect(textOf()).toBe(`${head}  hybrid:a: 1\n`);
+});

@@ -65,3 +65,11 @@ it.each<[AnswerOptions, string]>([
 ])("refuses %j", async (options, message) => {
   await expect(settingsFor(options)).rejects.toThrow(message);
 });
+
+it("refuses the file of a key in Windows-1252", async () => {
+  const backupSecretKeyFile = path.join(directory, "key.txt");
+  writeFileSync(backupSecretKeyFile, Buffer.from("Grüße-2026", "latin1"));
+  await expect(settingsFor({ backupEndpoint: "nas.lan", backupSecretKeyFile })).rejects.toThrow(
+    "--backup-secret-key-file: expected a text in UTF-8",
+  );
+});
