@@ -73,10 +73,7 @@ export function endpointDocument(address: string): EndpointDocument {
 
 /** Cluster network and discovery of each node, and the Kubernetes components of a control plane. */
 export function clusterPatch(
-  settings: Pick<
-    Settings,
-    "cluster" | "network" | "nodes" | "sites" | "helmValues" | "hetznerVolumes"
-  >,
+  settings: Pick<Settings, "cluster" | "network" | "nodes" | "helmValues" | "hetznerVolumes">,
   node: NodeSettings,
 ): ClusterPatch {
   const { cluster, network } = settings;

@@ -18,7 +18,7 @@ import { createIfMissing, type Manifest } from "../loss/manifest";
 import type { LostClaim, Recovery } from "../loss/record";
 import { claimSettings } from "./claimSettings";
 import { fitted } from "./offeredDisks";
-import { createInRoom, hasRaisedQuota, makeRoom } from "./room";
+import { createInRoom, hasRaisedQuota, makeRoom, releaseRoom } from "./room";
 import { isSharedClaim } from "./sharedExport";
 
 /* The claims that a restore creates again, or lets others create. */
@@ -111,6 +111,8 @@ export async function createUncoveredNamespaces(
 
 /** Creates the missing claims of surviving disks that no allowance covers: Flux can come after the restore, and its room. */
 export async function claimUncoveredDisks(context: DataContext, recovery: Recovery): Promise<void> {
+  // Afterwards, only a namespace without cover has a raised quota.
+  await releaseRoom(context);
   await makeRoomFor(context, recovery);
   for (const claim of (recovery.rebound ?? []).filter((rebound) => !isOfProgram(rebound))) {
     if (await hasRaisedQuota(context.cluster, namespaceOf(claim.object)))

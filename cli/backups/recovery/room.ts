@@ -114,10 +114,9 @@ function raisedLimits(
   return Object.fromEntries(entries);
 }
 
-const quotaIn = async (cluster: Cluster, namespace: string): Promise<ResourceQuota> =>
-  (await cluster.find(quotaPath(namespace))) ?? {
-    metadata: { namespace, name: allowanceQuotaName },
-  };
+const newQuota = (namespace: string): ResourceQuota => ({
+  metadata: { namespace, name: allowanceQuotaName },
+});
 
 /** @returns whether the namespace lacked the room */
 async function raise(
@@ -165,7 +164,7 @@ async function makeRoomIn(
     .filter(({ object }) => findNamed(kept, nameOf(object)) === undefined)
     .map(({ object }) => roomOfClaim(object));
   if (wanted.length === 0) return false;
-  const quota = await quotaIn(cluster, namespace);
+  const quota: ResourceQuota = (await cluster.find(quotaPath(namespace))) ?? newQuota(namespace);
   const raised = raisedLimits(quota, existing.map(roomOfClaim), replaced.map(roomOfClaim), wanted);
   return raise(cluster, found, quota, raised);
 }
@@ -207,36 +206,37 @@ export async function makeRoom(
 }
 
 /**
- * Lifts the limits of namespaces whose claims nothing lists. A tenant keeps its allowance: its users can create claims.
+ * Lifts the limits of all namespaces, for claims that nothing lists. A tenant keeps its allowance: its users can create claims.
  *
- * @param created those of the namespaces that are created if they are missing
+ * @param created namespaces that are created if they are missing
  * @returns whether a namespace lacked the room
  */
-export async function liftLimits(
-  context: Context,
-  namespaces: readonly string[],
-  created: readonly string[],
-): Promise<boolean> {
-  if (namespaces.length === 0 || !hasVendor(context.settings, "hetzner")) return false;
+export async function liftLimits(context: Context, created: readonly string[]): Promise<boolean> {
+  if (!hasVendor(context.settings, "hetzner")) return false;
   const { cluster } = context;
-  const lifted = (await hetznerClasses(context)).flatMap((storageClass) =>
-    Object.entries(classLimits(storageClass, largestAllowance.count, largestAllowance.totalGiB)),
-  );
-  const results: boolean[] = [];
-  for (const name of namespaces) {
+  for (const name of created) {
     // It owns no field, so the program or a chart can still own the namespace.
     const object = { apiVersion: "v1", kind: "Namespace", metadata: { name } };
     const manifest = { ...manifestOf(object, "namespaces"), manager: allowanceManager, object };
-    if (created.includes(name)) await createIfMissing(context, manifest);
-    const found = await cluster.find(manifest.path);
-    if (found === undefined || isDeleted(found) || labelOf(found, tenantLabel) !== "") continue;
-    const quota = await quotaIn(cluster, name);
+    await createIfMissing(context, manifest);
+  }
+  const lifted = (await hetznerClasses(context)).flatMap((storageClass) =>
+    Object.entries(classLimits(storageClass, largestAllowance.count, largestAllowance.totalGiB)),
+  );
+  const namespaces = (await cluster.list("/api/v1/namespaces")).filter(
+    (namespace) => !isDeleted(namespace) && labelOf(namespace, tenantLabel) === "",
+  );
+  const quotas = await allowanceQuotas(cluster);
+  const results: boolean[] = [];
+  for (const namespace of namespaces) {
+    const name = nameOf(namespace);
+    const quota = quotas.find((found) => namespaceOf(found) === name) ?? newQuota(name);
     const raised = lifted.filter(
       ([key, limit]) => (parseQuantity(quota.spec?.hard?.[key]) ?? 0) < (parseQuantity(limit) ?? 0),
     );
-    results.push(await raise(cluster, found, quota, Object.fromEntries(raised)));
+    results.push(await raise(cluster, namespace, quota, Object.fromEntries(raised)));
   }
-  await awaitLimits(context, namespaces);
+  await awaitLimits(context, namespaces.map(nameOf));
   return results.includes(true);
 }
 

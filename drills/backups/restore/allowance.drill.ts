@@ -1,7 +1,11 @@
-import { namespaceOf } from "../../../cli/stack/cluster/objects";
+import { labelOf, nameOf, namespaceOf } from "../../../cli/stack/cluster/objects";
 import { nodeAnnotation } from "../../../components/backup/claims/search";
 import { objectAt } from "../../../config/base/json";
-import { allowanceQuotaName } from "../../../config/model/storage/allowanceQuota";
+import {
+  allowanceLabel,
+  allowanceManager,
+  allowanceQuotaName,
+} from "../../../config/model/storage/allowanceQuota";
 import { HetznerCloud } from "../../../simulation/hetzner/cloud";
 import {
   agree,
@@ -44,9 +48,16 @@ async function removeAllowance({ context }: Estate, owner: Owner): Promise<void>
   const hasVolume = async (): Promise<boolean> => (await volumeOf(owner, "team")) !== "";
   await context.eventually("the claim has a volume", true, hasVolume);
   owner.edit((file) => file.deleteIn(["config", "hybrid:hetznerVolumes"]));
+  // As a killed restore leaves it.
+  const label = `label namespace notes ${allowanceLabel}=true --field-manager=${allowanceManager}`;
+  requireEnd(context, await owner.shell(`${programOf("kubectl")} ${label}`, {}), 0);
   const end = await owner.hybrid(up(true));
   context.measure("its output", `\n${end.output}`);
   requireEnd(context, end, 0, "team/data (10Gi)", teamLine);
+  const labelled = (await objectsOf(owner, "Namespace")).filter(
+    (namespace) => labelOf(namespace, allowanceLabel) !== "",
+  );
+  context.check("namespaces that keep the label of a restore", labelled.map(nameOf), []);
 }
 
 async function loseDisks({ context }: Estate, owner: Owner): Promise<void> {

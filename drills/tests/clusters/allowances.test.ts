@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { parse } from "yaml";
+import { parse, stringify } from "yaml";
 import { withScratchVolume } from "../../../cli/backups/data/scratchVolume";
 import { RestoreLease } from "../../../cli/backups/loss/lease";
 import type { DataContext } from "../../../cli/backups/loss/loss";
@@ -48,6 +48,8 @@ import type { PlannedObject } from "../../../config/model/features/plan";
 import type { Settings } from "../../../config/sections/settings";
 import type { ControlPlane } from "../../../lab/controlPlane/controlPlane";
 import { describeWithControlPlane, until } from "../../../lab/tests/supervisor/testLab";
+import { toolDirectory } from "../../../simulation/installation";
+import { finished } from "../../../tests/support/engine";
 import { settings as exampleSettings } from "../../../tests/support/settings";
 import { startAlone } from "../../grounds/controlPlane/alone";
 import { contextOfKubeconfig } from "../../harness/commandContext";
@@ -99,6 +101,11 @@ function claimOf(id: string, sizeGiB?: number, storageClass?: string): JsonObjec
   return { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { namespace, name }, spec };
 }
 
+const hookIn = (namespace: string): JsonObject => ({
+  ...claimOf(`${namespace}/of-hook`, 500),
+  metadata: { namespace, name: "of-hook", annotations: { "helm.sh/hook": "pre-install" } },
+});
+
 const namespaceNamed = (name: string): JsonObject => ({
   apiVersion: "v1",
   kind: "Namespace",
@@ -129,6 +136,29 @@ describeWithControlPlane("the commands in a cluster with allowances", () => {
   const directory = mkdtempSync(path.join(tmpdir(), "lab-"));
   let controlPlane: ControlPlane;
   let context: DataContext;
+  const progress = new Progress({ screen: { write: () => undefined } });
+
+  /** Installs or upgrades a chart of these objects with real Helm. */
+  async function helmInstall(
+    name: string,
+    namespace: string,
+    objects: readonly JsonObject[],
+  ): Promise<void> {
+    const chart = path.join(directory, name);
+    mkdirSync(path.join(chart, "templates"), { recursive: true });
+    writeFileSync(
+      path.join(chart, "Chart.yaml"),
+      stringify({ apiVersion: "v2", name, version: "1.0.0" }),
+    );
+    for (const [index, object] of objects.entries())
+      writeFileSync(path.join(chart, "templates", `${index}.yaml`), stringify(object));
+    const args = ["upgrade", "--install", name, chart, `--namespace=${namespace}`];
+    const { code, stderr } = await finished(path.join(toolDirectory, "helm"), args, {
+      cwd: directory,
+      env: { HOME: directory, KUBECONFIG: controlPlane.adminKubeconfig },
+    });
+    if (code !== 0) throw new Error(stderr);
+  }
 
   const send = (object: JsonObject, manager = "kustomize-controller"): Promise<void> =>
     apply(context, manifestFor(object, manager));
@@ -193,7 +223,6 @@ describeWithControlPlane("the commands in a cluster with allowances", () => {
     deploy: Deployer["deploy"] = () => Promise.resolve(),
     objects: readonly ProgramObject[] = [],
   ): Promise<void> {
-    const progress = new Progress({ screen: { write: () => undefined } });
     const { failures } = await restoreData(
       context,
       { objects, apps: [], deploy },
@@ -363,39 +392,94 @@ describeWithControlPlane("the commands in a cluster with allowances", () => {
         await context.cluster.remove(own);
     });
 
+    const release = (namespace: string, createNamespace = false, parent = ""): ProgramObject =>
+      programObject(`urn::::${parent}${resourceType.release}::${namespace}`, resourceType.release, {
+        namespace,
+        createNamespace,
+      });
+    const ourRelease = release("platform", false, `${resourceType.hybridCluster}$`);
+
     it("lets the owner's charts have claims that nothing lists in their first run, but no tenant", async () => {
       const labels = { [tenantLabel]: "a" };
       await send({ ...namespaceNamed("tenant-a"), metadata: { name: "tenant-a", labels } });
-      await send(namespaceNamed("platform"));
-      const release = (namespace: string, createNamespace = false, parent = ""): ProgramObject =>
-        programObject(
-          `urn::::${parent}${resourceType.release}::${namespace}`,
-          resourceType.release,
-          { namespace, createNamespace },
-        );
+      await send(namespaceNamed("elsewhere"));
       const objects = [
         release("hooked", true),
         programObject("urn::::::coded", "kubernetes:core/v1:Namespace", namespaceNamed("coded")),
         ...["coded", "tenant-a", "of-other-chart"].map((name) => release(name)),
         release("[unknown]", true),
-        release("platform", false, `${resourceType.hybridCluster}$`),
       ];
+      const names = ["hooked", "coded", "elsewhere"];
       await begin(recoveryOf({ isNewCluster: true }));
       let runs = 0;
       await finish(async () => {
         runs += 1;
         await sleep(1_500);
-        for (const name of ["hooked", "coded"]) {
-          await send(namespaceNamed(name), "hybrid");
-          await send(claimOf(`${name}/of-hook`, 500), "helm");
-        }
-        for (const name of ["tenant-a", "platform"])
-          expect(await answerTo(claimOf(`${name}/more`))).toContain("has no allowance");
+        await helmInstall("hooks", "hooked", names.map(hookIn));
+        expect(await answerTo(claimOf("tenant-a/more"))).toContain("has no allowance");
       }, objects);
       expect(runs).toBe(1);
       // Helm refuses a chart whose Namespace exists.
       expect(await context.cluster.find("/api/v1/namespaces/of-other-chart")).toBeUndefined();
-      for (const name of ["hooked", "coded"]) await expectStated(name);
+      for (const name of names) await expectStated(name);
+    });
+
+    it("repeats a deployment whose charts claim in namespaces that it creates, one after the other", async () => {
+      const names = ["named-1a2b", "of-template"];
+      await begin(recoveryOf({ isNewCluster: true }));
+      const refused: string[] = [];
+      await finish(async () => {
+        await sleep(1_500);
+        const charts = [
+          () => send(namespaceNamed("named-1a2b")).then(() => [claimOf("named-1a2b/data")]),
+          () => Promise.resolve([namespaceNamed("of-template"), claimOf("of-template/data")]),
+        ];
+        for (const [index, objects] of charts.entries()) {
+          await helmInstall(`late-${index}`, "default", await objects()).catch((error: unknown) => {
+            refused.push(messageOf(error));
+            throw error;
+          });
+        }
+      }, [release("[unknown]")]);
+      expect(refused.map(isAllowanceRefusal)).toEqual([true, true]);
+      const claims = names.map((name) => manifestFor(claimOf(`${name}/data`), ""));
+      expect((await uidsOf(claims)).map(Boolean)).toEqual([true, true]);
+      for (const name of names) await expectStated(name);
+    });
+
+    it("stops repeating a deployment that fails, and creates a namespace in each run", async () => {
+      await begin(recoveryOf({ isNewCluster: true }));
+      let runs = 0;
+      const deploy = async (): Promise<void> => {
+        await send(namespaceNamed(`random-${(runs += 1)}`));
+        throw new Error("the chart is broken");
+      };
+      const deployer = { objects: [release("default")], apps: [], deploy };
+      const { failures } = await restoreData(context, deployer, { progress, skipped: [] });
+      expect(failures).toEqual([{ name: "", cause: "the chart is broken" }]);
+      expect(runs).toBe(5);
+      await expectStated("random-5");
+    });
+
+    it.each([
+      ["lifts", { cilium: { persistence: true } }, "accepted"],
+      ["keeps", {}, "has no allowance"],
+    ])("%s the limit of our charts with the helmValues %j", async (_, helmValues, expected) => {
+      await send(namespaceNamed("platform"));
+      await begin(recoveryOf({ isNewCluster: true }));
+      const answers: string[] = [];
+      const deploy = async (): Promise<void> => {
+        await sleep(1_500);
+        answers.push(await answerTo(claimOf("platform/more")));
+      };
+      const own = extended(context, { settings: { ...settings, helmValues } });
+      await restoreData(
+        own,
+        { objects: [ourRelease], apps: [], deploy },
+        { progress, skipped: [] },
+      );
+      expect(answers).toEqual([expect.stringContaining(expected)]);
+      await expectStated("platform");
     });
 
     it("makes the same room in two runs at once", async () => {

@@ -3,25 +3,24 @@ import type { DataContext } from "../../../backups/loss/loss";
 import type { ProgramObject } from "../../../backups/loss/store";
 import { liftLimits } from "../../../backups/recovery/room";
 
-const claimingKinds = ["Release", "StatefulSet", "PersistentVolumeClaim"];
-
-/** The components of `hybrid` bring their own allowances. */
 const isOfOwner = ({ urn }: ProgramObject): boolean => !/(^|\$)hybrid:/.test(typesOfUrn(urn));
 
 /**
- * Makes room for whatever the owner's charts and code claim in one deployment. No backup lists the claim of a hook.
+ * Makes room for whatever the owner's code, charts and chart values claim in one deployment. No backup lists the claim
+ * of a hook, and a chart can claim in any namespace. The components of `hybrid` bring their own allowances.
  *
  * @returns whether a namespace lacked the room
  */
-export function makeRoomForOwner(
+export async function makeRoomForOwner(
   context: DataContext,
   deployed: readonly ProgramObject[],
 ): Promise<boolean> {
-  const namespaces = deployed
-    .filter((object) => isOfOwner(object) && claimingKinds.includes(object.kind))
-    .map(({ namespace }) => namespace)
+  const ofOwner = deployed.filter(isOfOwner);
+  const hasOverrides = Object.keys(context.settings.helmValues).length > 0;
+  if (ofOwner.length === 0 && !hasOverrides) return false;
+  const created = ofOwner
+    .flatMap(({ createdNamespace }) => createdNamespace ?? [])
     // A preview does not know each name.
     .filter((namespace) => /^[a-z0-9-]+$/.test(namespace));
-  const created = deployed.flatMap(({ createdNamespace }) => createdNamespace ?? []);
-  return liftLimits(context, [...new Set(namespaces)], created);
+  return liftLimits(context, created);
 }

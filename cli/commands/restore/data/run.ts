@@ -53,6 +53,8 @@ export interface DataResult {
 /** Namespaces at a time. Each can start a pod. */
 const width = 3;
 const quotedLines = 8;
+/** Of one deployment. A chart that fails could create a further namespace in each run. */
+const mostRuns = 5;
 
 const bytesOf = ({ parts }: Waiting): number =>
   parts.reduce((sum, { backup }) => sum + (backup?.sizeBytes ?? 0), 0);
@@ -231,13 +233,13 @@ class DataRestore {
       await this.deployer.deploy(title, deferred);
     };
     await makeRoom();
-    const [outcome] = await Promise.allSettled([deploy()]);
-    this.context.interruption.throwIfAborted();
-    // A run creates namespaces and their quotas, and the engine does not repeat a claim that they refuse.
-    const lackedRoom = await makeRoom();
-    if (outcome.status === "rejected") {
-      if (!lackedRoom) throw outcome.reason;
-      await deploy();
+    for (let run = 1; ; run += 1) {
+      const [outcome] = await Promise.allSettled([deploy()]);
+      this.context.interruption.throwIfAborted();
+      // A run creates namespaces and their quotas, and the engine does not repeat a claim that they refuse.
+      const lackedRoom = await makeRoom();
+      if (outcome.status === "fulfilled") break;
+      if (!lackedRoom || run === mostRuns) throw outcome.reason;
     }
     this.#failures.delete("");
   }
