@@ -36,6 +36,7 @@ import { cronJobSpec, deploymentSpec } from "./apps/pod";
 import { openRegistryCaches } from "./apps/registry";
 import { allRoutes } from "./routing/routes";
 import { appServices } from "./apps/services";
+import { shareChecks } from "./apps/shareChecks";
 import { appShareClaims } from "./apps/sharedVolume";
 import type { BackupServer } from "./backup/server";
 import type { SharedSecret } from "./features/context";
@@ -131,7 +132,11 @@ export class App extends pulumi.ComponentResource {
       ...volumeClaims(name, app, { ...child, dependsOn: [namespace, ...quotas] }, hasClaimBackups),
     ];
     if (app.gpu === true) needs.push(gpuRuntime(name, app, inNamespace));
-    needs.push(...appShareClaims(name, app, hasClaimBackups, inNamespace));
+    const shareClaims = appShareClaims(name, app, hasClaimBackups, inNamespace);
+    needs.push(
+      ...shareClaims,
+      ...shareChecks(name, app, { ...child, dependsOn: [namespace, ...shareClaims] }),
+    );
     if (args.app.use === "registry") openRegistryCaches(name, app.name, inNamespace);
 
     const { appBackups } = settings;

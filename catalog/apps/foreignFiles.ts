@@ -3,13 +3,17 @@ import type { ReadyMade } from "./entry";
 
 /* Keeps an owner's files on a share out of the directories that a program cleans. */
 
-/** What file systems, a NAS and its clients put into an empty directory. */
+/** At the top of a share. It has an empty file for each application that has started there. No backup has it. */
+export const marksDirectory = ".hybrid-share";
+
+/** What file systems, a NAS, its clients and the cluster put into an empty directory. */
 export const systemFiles: readonly string[] = [
   "lost+found",
   "@eaDir",
   "#recycle",
   "@Recycle",
   ".DS_Store",
+  marksDirectory,
 ];
 
 export const isWithin = (path: string, directory: string): boolean =>

@@ -2,8 +2,20 @@ import { type EntryFacts, siblingOf } from "./entry";
 
 /* What the media applications share: one directory, and their addresses. */
 
+export const mediaMount = "/media";
+
+/** The ready-made applications whose shared directories at `mediaMount` are a media library. */
+export const mediaApplications: readonly string[] = [
+  "bazarr",
+  "jellyfin",
+  "mediamanager",
+  "qbittorrent",
+  "radarr",
+  "sonarr",
+];
+
 /** One mount for downloads and libraries, so that an import is a hard link. Jellyfin has the same one. */
-export const sharedMedia = { "/media": "media" } as const;
+export const sharedMedia = { [mediaMount]: "media" } as const;
 
 export const mediaDirectories = {
   downloads: "/media/downloads",

@@ -1,3 +1,4 @@
+import { marksDirectory } from "../../catalog/apps/foreignFiles";
 import { scriptFile } from "../../config/base/kubernetes/scriptFile";
 import { listSnapshotsScript } from "../backup/client";
 import { refusalCode, restoreMarker } from "../backup/names";
@@ -55,12 +56,13 @@ copies_in() { grep "^[^ ]* $1/" /tmp/index || [ $? = 1 ]; }
 source_of() { sed -n "s,^\\([^ ]*\\) $1\\$,${copyDirectory}/\\1/\${1##*/},p" /tmp/index | grep . || echo "$1"; }
 exists() { [ -e "$1" ] || [ -L "$1" ]; }
 has_files() {
-  exists "$1" && [ -n "$(find "$1" -name lost+found -prune -o ! -type d ! -name ${restoreMarker} -print 2>&1 | head -n 1)" ]
+  exists "$1" && [ -n "$(find "$1" -name lost+found -prune -o -name ${marksDirectory} -prune -o ! -type d ! -name ${restoreMarker} -print 2>&1 | head -n 1)" ]
 }
 `;
 
-/** `missing_in <target>` prints the paths of /tmp/plan that do not exist, relative to the volume. */
+/** `$SKIPS` has what the snapshot leaves out of a share, which no restore deletes. `missing_in <target>` prints the paths of /tmp/plan that do not exist, relative to the volume. */
 const start = `${readIndex}
+printf '%s\\n' "\${SKIPS:-}" >/tmp/skips
 ${literal}
 missing_in() {
   sed -nE 's, with size [0-9.]+ [KMGTi]*B$,,; s,^restored +/,/,p' /tmp/plan | while IFS= read -r item; do
@@ -78,7 +80,7 @@ for volume in ${volumeDirectory}/*; do
 done
 `;
 
-const ofVolume = `"$SNAPSHOT:$source" --target "$volume" --exclude /lost+found --exclude /${restoreMarker}`;
+const ofVolume = `"$SNAPSHOT:$source" --target "$volume" --exclude /lost+found --exclude /${restoreMarker} --exclude /${marksDirectory} --exclude-file /tmp/skips`;
 
 /** For a `line` of the index, and its `file`. */
 const ofCopy = `"$SNAPSHOT:${copyDirectory}/\${line%% *}" --target "\${file%/*}"`;

@@ -15,6 +15,7 @@ import { affinityOf, chosenNodes, gpuVariables } from "./nodes";
 import { drainDelay, proxyContainer, proxyVolumes, variables } from "./proxy";
 import { withRoots } from "./roots";
 import { stepsBeforeRoute, stepsBeforeStart } from "./setup";
+import { shareSteps } from "./shareChecks";
 import { templateStep } from "./templates";
 import { ownerSteps } from "./volumeOwners";
 
@@ -106,7 +107,9 @@ export function podSpec(app: App): PodSpec {
   const beforeRoute = stepsBeforeRoute(app);
   const { tolerations: ofNodes = [], ...nodes } = chosenNodes(app);
   const tolerations = [...ofNodes, ...(app.home?.staysOnNode ? noEvictionTolerations : [])];
+  const shares = shareSteps(app);
   const initContainers = [
+    ...shares.containers,
     ...templates.containers,
     ...ownerSteps(app),
     ...(app.setupScript === undefined ? [] : [setupContainer(app, app.setupScript)]),
@@ -139,6 +142,7 @@ export function podSpec(app: App): PodSpec {
     ],
     volumes: [
       ...appVolumes(app),
+      ...shares.volumes,
       ...proxyVolumes(proxy?.files),
       ...templates.volumes,
       ...beforeRoute.volumes,

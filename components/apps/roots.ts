@@ -2,7 +2,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import { rootFiles, rootsDirectory } from "../../catalog/apps/roots";
 import { images } from "../../catalog/images";
 import { containersOf } from "../../config/model/apps/containers";
-import { rootsName } from "../../config/model/apps/names";
+import { rootsName, templatesName } from "../../config/model/apps/names";
 import type { App } from "../../config/model/apps/apps";
 import { containerSecurity, environment, memory } from "./container";
 import { podVolume, volumeMounts } from "./mounts";
@@ -51,7 +51,7 @@ export function withRoots(app: App, pod: PodSpec): PodSpec {
   };
   const steps = ((pod.initContainers ?? []) as Container[]).map(trusting);
   // The kubelet would mount a directory in place of a template that is not filled yet.
-  const position = Object.keys(app.templates ?? {}).length > 0 ? 1 : 0;
+  const position = steps.findIndex(({ name }) => name === templatesName) + 1;
   return {
     ...pod,
     initContainers: steps.toSpliced(position, 0, rootsStep(app, roots.pem)),

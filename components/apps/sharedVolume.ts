@@ -14,6 +14,7 @@ import {
   sharedClaimName,
   sharedVolumeSpec,
 } from "../../config/model/storage/sharedVolume";
+import { skipAnnotation } from "../../config/model/storage/skipPatterns";
 
 export { sharedClaimName, sharedStorageClass };
 
@@ -25,7 +26,7 @@ export { sharedClaimName, sharedStorageClass };
 export function sharedClaim(
   name: string,
   namespace: string,
-  storage: AnyShare,
+  storage: AnyShare & { readonly skips?: string },
   opts: pulumi.CustomResourceOptions,
   isBackedUp = false,
 ): k8s.core.v1.PersistentVolumeClaim {
@@ -40,6 +41,7 @@ export function sharedClaim(
   const annotations = {
     [backupMark]: "true",
     ...(isOnMachine(storage) && { [savedDirectoryMark]: storage.directory ?? "." }),
+    ...(storage.skips && { [skipAnnotation]: storage.skips }),
   };
   const volume = new k8s.core.v1.PersistentVolume(
     `${name}-${place}`,

@@ -16,7 +16,7 @@ export const failedRun = "failed";
  * Defines `take_snapshot <options of restic>`. Before it, `add_disk <name> <identity>` names each disk of the snapshot.
  * A disk without an identity gets a new one, so its snapshots never expire.
  *
- * `add_volume <mount point>` names a volume, unless it is empty. Its identity is its inode, the id of its file
+ * `add_volume <mount point> [<further identity>]` names a volume, unless it is empty. Its identity is its inode, the id of its file
  * system, and the UID of its claim, if `$TAGS` has one. The id of ext4 derives from its UUID. XFS and NFS have no
  * lasting id, but XFS gives each inode a random generation.
  *
@@ -36,7 +36,7 @@ file_system() {
 }
 add_volume() {
   [ -n "$(find "$1" -mindepth 1 -maxdepth 1 ! -name lost+found | head -n 1)" ] || return 0
-  add_disk "\${1##*/}" "$(stat -c %i "$1"; file_system "$1"; echo "\${TAGS:-}" | tr , '\\n' | awk '/^uid=/')"
+  add_disk "\${1##*/}" "$(stat -c %i "$1"; file_system "$1"; echo "\${TAGS:-}" | tr , '\\n' | awk '/^uid=/'; printf %s "\${2:-}")"
 }
 take_snapshot() {
   run=${snapshotTags.run}$(random_id) code=0

@@ -83,5 +83,5 @@ export const movedShareWarnings = (resources: JsonObject, exports: Exports): rea
     const before = placeIn(objects, share) ?? share;
     return sharedClaimName(before) === sharedClaimName(share)
       ? []
-      : `hybrid:${shareKey(share)} gets another disk or machine, and nothing copies its files. If the former disk is lost, run 'hybrid restore' instead, which fills the new one from the backup.`;
+      : `hybrid:${shareKey(share)} gets another disk or machine, and nothing copies its files. Its applications do not start without their files. If the former disk is lost, run 'hybrid restore' instead, which fills the new one from the backup.`;
   });

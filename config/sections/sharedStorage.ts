@@ -28,7 +28,9 @@ export const sharedStorageSchema = z.strictObject({
   backup: z
     .boolean()
     .optional()
-    .describe("Backs up the whole share every night. Needs `hybrid:backup`. Default: false."),
+    .describe(
+      "`true` also backs up its media library, and `false` opts out. Default: with `hybrid:backup`, a writable share is backed up without its media library.",
+    ),
 });
 
 /** Further shares, by their names. */

@@ -4,6 +4,7 @@ import { DeploymentWatch } from "../../cli/deploy/up/watch";
 import type { Administrator } from "../../cli/stack/cluster/openAdministrator";
 import type { Call } from "../../components/kubernetes/connection";
 import type { Json, JsonObject } from "../../config/base/json";
+import { emptyShareCode } from "../../config/model/apps/shareChecks";
 import { fakeContext } from "../support/runHybrid";
 
 const image = "ghcr.io/me/wiki:1.0.O";
@@ -72,6 +73,31 @@ function watched(object: JsonObject & Record<"apiVersion" | "kind", string> = de
 
 beforeEach(() => jest.replaceProperty(process, "env", {}));
 afterEach(() => jest.restoreAllMocks());
+
+it.each([
+  ["the share of the deployment", "shared-00000001", ["wiki"]],
+  ["the share of the run that it repairs", "shared-00000002", []],
+])("stops only for a pod that refuses %s", async (_, claimName, stoppedFor) => {
+  const specWith = (claim: string) => ({
+    ...podSpec(image),
+    volumes: [{ persistentVolumeClaim: { claimName: claim } }],
+  });
+  const template = { spec: specWith("shared-00000001") };
+  const { watch, cluster, stop } = watched({
+    ...deployment,
+    spec: { ...deployment.spec, template },
+  });
+  const check = {
+    name: "check-shared-00000001",
+    state: { terminated: { exitCode: emptyShareCode } },
+  };
+  const metadata = { name: "wiki-1", namespace: "wiki" };
+  cluster.pods = [
+    { metadata, spec: specWith(claimName), status: { initContainerStatuses: [check] } },
+  ];
+  for (let now = 0; now < 20; now += 2) await watch.poll(now);
+  expect([watch.withEmptyShares, stop.mock.calls.length]).toEqual([stoppedFor, stoppedFor.length]);
+});
 
 describe("the wait for an image", () => {
   it.each([

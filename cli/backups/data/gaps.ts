@@ -1,5 +1,5 @@
 import { appsIn } from "../../../config/model/apps/resolved";
-import { savedDirectoriesOf } from "../../../config/model/apps/shares";
+import { savedDirectoriesOf } from "../../../config/model/backups/shareBackups";
 import { inventoryOf, otherDirectories } from "../../../config/model/backups/inventory";
 import type { DataEntry } from "../../../config/model/backups/dataEntry";
 import type { Settings } from "../../../config/sections/settings";

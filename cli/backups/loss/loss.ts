@@ -46,7 +46,7 @@ export interface Loss {
   readonly movedClaims?: readonly string[];
   /** The claims whose disks wait for the owner's choice. */
   readonly undecidedClaims?: readonly string[];
-  /** Of shares on machines, by `shareName`. The fate of any other share is unknown. */
+  /** By `placeOf`. Only its applications can tell the fate of an NFS export. */
   readonly shares?: Readonly<Record<string, ShareFate>>;
   /** Only backups until this time count. ISO 8601. */
   readonly at?: string | undefined;

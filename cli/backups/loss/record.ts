@@ -50,6 +50,8 @@ export interface LostPart {
   readonly isShared?: true;
   /** With `isShared`: the result of `placeOf`. */
   readonly place?: string;
+  /** With `isShared`: what its backup leaves out, as the result of `skipPatterns`. */
+  readonly skips?: string;
   /** With `isShared`: the stack file has no claim with the name of its backup at that place. `name` is then that of a temporary one. */
   readonly moved?: {
     readonly claim: string;
@@ -104,6 +106,10 @@ export interface SavedExport {
   /** The one whose claim has the backup. */
   readonly namespace: string;
   readonly part: LostPart;
+  /** The `placeOf` of the share to which it is written. */
+  readonly share?: string;
+  /** The media libraries in that share, which the backup lacks. */
+  readonly libraries?: readonly string[];
   /** Only the owner can tell whether the backup belongs at this place. */
   readonly isAmbiguous?: boolean;
   /** The namespaces that mount the export. */
@@ -169,6 +175,8 @@ export interface Recovery extends Pick<Loss, "isNewCluster" | "at" | "volumes"> 
   /** Where a database and its files are of different times, and how later rows are restored. */
   readonly databaseNotes?: readonly string[];
   readonly savedExports?: readonly SavedExport[];
+  /** The `placeOf` of each share that counts as lost. Its applications may start without what has no backup. */
+  readonly lostShares?: readonly string[];
   readonly undecidedDisks?: readonly UndecidedDisk[];
   /** The paths of the claims that have opted in to backups. `keepOptIns` marks them again after the last deployment. */
   readonly optedIn: readonly string[];

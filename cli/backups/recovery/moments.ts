@@ -8,7 +8,7 @@ import { secondsText } from "../data/text";
 import type { BucketContext } from "../loss/loss";
 import type { LostPart, LostStore, Recovery, Waiting } from "../loss/record";
 import type { Store } from "../loss/store";
-import { pathIn } from "./sharePlaces";
+import { isInBackup } from "./sharedExport";
 import { storesOf } from "./stores";
 
 /* The moment to which each database is restored. It follows the files that its application has afterwards. */
@@ -34,7 +34,11 @@ function sharesOf(name: string, recovery: Recovery, target: Settings) {
     ({ storage, directory }) => {
       if (!storage || storage.readOnly === true) return [];
       const own = placeOf(directoryIn(storage, directory));
-      const parts = written.filter(({ place }) => place && pathIn(place, own));
+      const parts = written.filter(
+        (part) =>
+          part.place &&
+          isInBackup({ part, place: part.place, below: part.moved?.below ?? "." }, own),
+      );
       return parts.length > 0 ? parts : [undefined];
     },
   );

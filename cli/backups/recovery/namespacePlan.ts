@@ -1,15 +1,11 @@
 import { snapshotHosts } from "../../../components/backup/snapshotScripts";
 import { backedUpPaths } from "../../../components/apps/volumeBackup";
-import { claimPath, dumpPath } from "../../../components/backup/claims/podScripts";
+import { claimPath, dumpPath, markedTag } from "../../../components/backup/claims/podScripts";
 import { searchSettings } from "../../../components/backup/claims/search";
 import { FixableError } from "../../../config/base/fixableError";
 import { appsIn } from "../../../config/model/apps/resolved";
 import { bucketJobName, bucketRepository, presentTag } from "../../../config/model/backups/buckets";
-import {
-  backupMark,
-  savedDirectoryMark,
-  tenantNamespacesOf,
-} from "../../../config/model/cluster/claimBackups";
+import { backupMark, tenantNamespacesOf } from "../../../config/model/cluster/claimBackups";
 import { inventoryOf } from "../../../config/model/backups/inventory";
 import type { PersistentVolumeClaim } from "../../../config/base/kubernetes/kinds/builtIn";
 import { volumeName } from "../../../config/model/apps/names";
@@ -17,6 +13,7 @@ import { namespaceOwners } from "../../../config/model/cluster/installedParts";
 import type { Settings } from "../../../config/sections/settings";
 import { sharesNamespace } from "../../../config/sections/sharedStorage";
 import { savedNameIn } from "../../../config/model/storage/sharedVolume";
+import { skipPatternsIn } from "../../../config/model/storage/skipPatterns";
 import { isOfUntaggedRun } from "../../../migrations/backups/untaggedSnapshots";
 import { uniqueBy } from "../../base/uniqueBy";
 import { findClaims } from "../data/claims/search";
@@ -295,13 +292,18 @@ export async function planNamespace(name: string, facts: Facts): Promise<Namespa
     const series = await planner.series("claim", claimPath(claim));
     // An export whose backups began after `--at` has none to offer.
     const early = series.filter(({ backup }) => lastUntil([backup], loss.at));
-    // A machine creates the directory of a share again. Only a snapshot with files names its disk.
-    const filled = early.filter((own) => disksOf(own).length > 0 || own.backup.isIncomplete);
-    const isOnMachine =
-      (!present || annotationOf(present, savedDirectoryMark) !== "") && filled.length > 0;
-    const part = planner.chosen({ kind: "claim", name: claim }, isOnMachine ? filled : early);
+    // An empty share can have taken the place of the lost one. Only a snapshot with files names its disk.
+    const filled = early.filter(
+      (own) => disksOf(own).length > 0 || own.tags.includes(markedTag) || own.backup.isIncomplete,
+    );
+    const part = planner.chosen({ kind: "claim", name: claim }, filled.length > 0 ? filled : early);
+    const skips = skipPatternsIn(early.find(({ backup }) => backup === part?.backup)?.tags ?? []);
     if (part)
-      shared.push({ namespace: name, part: { ...part, isShared: true }, isFormer: !present });
+      shared.push({
+        namespace: name,
+        part: { ...part, isShared: true, ...(skips && { skips }) },
+        isFormer: !present,
+      });
   }
   const awaited = stores.filter(({ backup }) => backup !== undefined).map((store) => store.name);
   const jobs = hasBucket ? [`${buckets.namespace}/${bucketJobName(name)}`] : [];

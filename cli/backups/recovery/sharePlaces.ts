@@ -4,9 +4,9 @@ import {
   directoryIn,
   exportsOf,
   placeOf,
-  savedDirectoriesOf,
   sharedDirectoriesOf,
 } from "../../../config/model/apps/shares";
+import { savedDirectoriesOf } from "../../../config/model/backups/shareBackups";
 import { savedDirectoryMark } from "../../../config/model/cluster/claimBackups";
 import { objectAt } from "../../../config/base/json";
 import type {

@@ -1,15 +1,19 @@
+import { posix } from "node:path";
 import { FixableError } from "../../../config/base/fixableError";
-import { isOnMachine, shareKey, shareName } from "../../../config/model/storage/machineShares";
+import { isOnMachine, shareKey } from "../../../config/model/storage/machineShares";
 import { appsIn } from "../../../config/model/apps/resolved";
 import {
   exportsOf,
   inheritedBackupsOf,
   machineSharesOf,
   placeOf,
-  savedDirectoriesOf,
-  savedExportsOf,
   sharedDirectoriesOf,
 } from "../../../config/model/apps/shares";
+import {
+  savedDirectoriesOf,
+  savedExportsOf,
+  unsavedLibrariesOf,
+} from "../../../config/model/backups/shareBackups";
 import { backupMark } from "../../../config/model/cluster/claimBackups";
 import { mergeJson, objectAt } from "../../../config/base/json";
 import type { PersistentVolumeClaim } from "../../../config/base/kubernetes/kinds/builtIn";
@@ -24,6 +28,7 @@ import {
   savedNameIn,
   sharedClaimName,
 } from "../../../config/model/storage/sharedVolume";
+import { isSkippedBy } from "../../../config/model/storage/skipPatterns";
 import type { DataContext, Loss, ShareFate } from "../loss/loss";
 import { manifestOf, patch } from "../loss/manifest";
 import type { LostPart, Recovery, SavedExport, Waiting } from "../loss/record";
@@ -36,6 +41,7 @@ import {
   type Layout,
   layoutOf,
   overlaps,
+  pathIn,
   shareAt,
 } from "./sharePlaces";
 
@@ -52,9 +58,8 @@ const programsName = (name: string | undefined, { sharedStorage }: Settings): st
 export const shareOfPart = (settings: Settings, { place }: LostPart): AnyShare | undefined =>
   shareAt(settings, place);
 
-/** Undefined also for an NFS export. */
 const fateOf = ({ shares }: Loss, share: AnyShare | undefined): ShareFate | undefined =>
-  share && isOnMachine(share) ? shares?.[shareName(share)] : undefined;
+  share && shares?.[placeOf(share)];
 
 /** The last backup of a claim of a share. */
 export interface Found extends Pick<SavedExport, "namespace" | "part"> {
@@ -85,6 +90,17 @@ interface Match extends Found, Destination, Pick<SavedExport, "isAmbiguous"> {
   readonly from: string | undefined;
 }
 
+/** Whether the directory `below` of a backup, written to `place`, has another place. */
+export function isInBackup(
+  { part, place, below }: Pick<Match, "part" | "place" | "below">,
+  inner: string,
+): boolean {
+  const path = pathIn(place, inner);
+  if (path === undefined) return false;
+  const directory = posix.join(below, path);
+  return directory === "." || !isSkippedBy(part.skips ?? "", directory);
+}
+
 /** Where each backup belongs. A backup without a match is offered to each place that should have one, and has none. */
 function matchesOf(found: readonly Found[], former: Layout, target: Settings): readonly Match[] {
   const places = new Map([...former.places, ...layoutOf(target).places]);
@@ -100,10 +116,19 @@ function matchesOf(found: readonly Found[], former: Layout, target: Settings): r
   ].flatMap((own) => own.slice(0, 1));
   const matches = newest.flatMap((backup) => {
     if (!backup.from || !isCurrent(backup)) return [];
-    return destinationsOf(backup.from, former, target).map((to) => ({ ...backup, ...to }));
+    return destinationsOf(backup.from, former, target)
+      .map((to) => ({ ...backup, ...to }))
+      .filter((match) => isInBackup(match, match.place));
   });
-  const lacking = [...new Set(savedDirectoriesOf(target).map(placeOf))].filter(
-    (place) => !matches.some((match) => overlaps(match.place, place)),
+  const isCovered = (place: string): boolean =>
+    matches.some((match) => isInBackup(match, place) || pathIn(place, match.place));
+  // The backup of the whole share has left out a directory that had its own.
+  const mounted = layoutOf(target).mounts.map(({ place }) => place);
+  const leftOut = newest
+    .flatMap(({ from }) => from ?? [])
+    .filter((from) => mounted.includes(from) && matches.some(({ place }) => pathIn(place, from)));
+  const lacking = [...new Set([...savedDirectoriesOf(target).map(placeOf), ...leftOut])].filter(
+    (place) => !isCovered(place),
   );
   const guessedPlaces = (from = ""): readonly string[] => {
     const isLacking = from !== "" && lacking.some((place) => overlaps(place, from));
@@ -149,8 +174,10 @@ function savedExportOf(match: Match, loss: Loss, target: Settings): SavedExport 
   const moved = { claim: part.name ?? "", from: match.from ?? part.name ?? "", below };
   const isMoved = match.from !== place || below !== "." || !hasClaim(match, target);
   const missingDisk = fateOf(loss, share) === "missing" && share?.filesystem;
+  const libraries = (share && part.skips ? unsavedLibrariesOf(share, target) : []).map(placeOf);
   return {
     namespace,
+    ...(share && { share: placeOf(share), libraries }),
     part: {
       ...part,
       place,
@@ -180,15 +207,19 @@ const otherDirectoriesLine = (share: string): string =>
   `the other directories of the share ${share}`;
 
 /** What still starts empty after a backup is written to a place: a whole share, or a directory of it. */
-function emptyAfterWriting(place: string, withoutBackup: readonly string[]): readonly string[] {
-  const [share = "", ...directory] = place.split("/");
+function emptyAfterWriting(
+  { part: { place = "" }, share = place, libraries = [] }: SavedExport,
+  withoutBackup: readonly string[],
+): readonly string[] {
   const [whole, rest] = [wholeShareLine(share), otherDirectoriesLine(share)];
-  if (directory.length === 0)
-    return withoutBackup.filter((line) => line !== whole && line !== rest);
+  if (pathIn(share, place) === ".") {
+    const others = withoutBackup.filter((line) => line !== whole && line !== rest);
+    return [...others, ...libraries.map((library) => `the media library ${library}`)];
+  }
   return withoutBackup.map((line) => (line === whole ? rest : line));
 }
 
-/** Adds the backups of shares to a plan. It writes those that their machines have lost, and names what has no backup. */
+/** Adds the backups of shares to a plan. It writes those that are known to be lost, and names what has no backup. */
 export function withShares(
   recovery: Recovery,
   found: readonly Found[],
@@ -220,9 +251,9 @@ export function withShares(
       "connect it. If it is dead, remove this key: the share then starts as an empty directory beside the volumes",
     );
   }
-  const withoutBackup = machineSharesOf(target)
+  const lostShares = exportsOf(target)
     .filter((share) => fateOf(loss, share) === "lost")
-    .map((share) => wholeShareLine(placeOf(share)));
+    .map(placeOf);
   return savedExports
     .filter(
       ({ part, isAmbiguous }) => !isAmbiguous && fateOf(loss, shareOfPart(target, part)) === "lost",
@@ -231,7 +262,8 @@ export function withShares(
       ...recovery,
       savedExports,
       leftOut: [...recovery.leftOut, ...leftOut],
-      withoutBackup: [...recovery.withoutBackup, ...withoutBackup],
+      lostShares,
+      withoutBackup: [...recovery.withoutBackup, ...lostShares.map(wholeShareLine)],
     });
 }
 
@@ -266,7 +298,8 @@ export function withLostExport(recovery: Recovery, saved: SavedExport): Recovery
   return {
     ...recovery,
     waiting,
-    withoutBackup: emptyAfterWriting(part.place ?? "", recovery.withoutBackup),
+    withoutBackup: emptyAfterWriting(saved, recovery.withoutBackup),
+    lostShares: [...new Set([recovery.lostShares ?? [], saved.share ?? []].flat())],
     namespaces: [...recovery.namespaces, ...creates.namespaces],
     claims: [...recovery.claims, ...creates.claims],
   };

@@ -65,6 +65,9 @@ export const appCommands = [
     summary: "replace the pods of an application, and wait until the new ones are ready",
     details: "It also starts an application that kubectl has scaled to 0.",
     arguments: [app],
+    options: {
+      emptyShare: { description: "start it although a share lacks its files, and restore nothing" },
+    },
     stack: "optional",
     examples: ["hybrid app restart wiki"],
     load: () => import("./restart"),

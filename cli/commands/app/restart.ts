@@ -10,6 +10,9 @@ import type {
   StatefulSet,
 } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
+import { checkedShareOf } from "../../../config/model/apps/shareChecks";
+import { UsageError } from "../../base/command/exitCodes";
+import { giveConsent } from "../../stack/cluster/shareConsent";
 import { printable } from "../../base/terminal/printable";
 import { NotYet } from "../../base/wait";
 import { Application } from "../../stack/cluster/application";
@@ -25,6 +28,7 @@ import {
   hasStoppedEntry,
   isScaledDown,
   pathOf,
+  podSpecOf,
   podsOfApp,
   withoutPod,
 } from "./deployedApp";
@@ -172,8 +176,24 @@ async function waitForPods(
   await wait.until(look, { what: "the new pods", seconds: Infinity, isSilent: true });
 }
 
+/** @throws UsageError unless it has a writable share */
+async function acceptEmptyShares({ cluster, name, workload }: DeployedApp): Promise<void> {
+  const claims = (podSpecOf(workload).initContainers ?? []).flatMap(
+    (step) => checkedShareOf(step.name) ?? [],
+  );
+  if (claims.length === 0)
+    throw new UsageError(`--empty-share: ${name} mounts no writable share`, "omit it");
+  await giveConsent(
+    cluster,
+    name,
+    claims.map((claim) => [claim, "empty"]),
+  );
+}
+
 /** Replaces the pods of an application, and waits for the new ones. */
-export async function run(invocation: Invocation): Promise<number> {
+export async function run(
+  invocation: Invocation<{ readonly emptyShare?: boolean }>,
+): Promise<number> {
   const { directory, stack, progress, interruption } = invocation;
   const found = await findApp(invocation);
   const { name, kind } = found;
@@ -182,6 +202,11 @@ export async function run(invocation: Invocation): Promise<number> {
   if (copy) progress.say(`${name}: its copy is ended, and has changed no file`);
   if (copy && (kind === "job" || hasStoppedEntry(found))) return 0;
   const app = copy ? await findApp(invocation) : found;
+  if (invocation.options.emptyShare) {
+    await acceptEmptyShares(app);
+    progress.say(`${name} may start without its shared files, for an hour. Their backups stay`);
+    if (kind === "job" || hasStoppedEntry(app)) return 0;
+  }
   if (hasStoppedEntry(app)) throw new Error(withoutPod(app));
   if (kind === "job") throw new Error(`${withoutPod(app)}. Each run starts anew`);
   const awake = kind === "knative" ? (await podsOfApp(app)).filter(isActive) : undefined;

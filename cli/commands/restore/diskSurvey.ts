@@ -1,4 +1,4 @@
-import type { PersistentVolumeClaim } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { PersistentVolumeClaim, Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import { readJournal, type RestoreJournal } from "../../backups/loss/journal";
 import type { Loss } from "../../backups/loss/loss";
 import { RestoreRecord, steps } from "../../backups/loss/record";
@@ -20,6 +20,8 @@ export interface DiskSurvey
   readonly unfinished?: RestoreRecord | undefined;
   /** The names of the PersistentVolumes of a cluster that runs. */
   readonly liveVolumes: readonly string[];
+  /** Those of a cluster that runs, and that have not started. */
+  readonly pods?: readonly Pod[];
 }
 
 export async function surveyNewCluster(
@@ -59,5 +61,6 @@ export async function surveyLiveCluster(
     undecided.map(({ claim }) => qualifiedName(claim)),
   );
   const liveVolumes = volumes.map(nameOf);
-  return { storage, ...disks, liveVolumes, follows: record?.recovery.id, unfinished };
+  const pods = await cluster.list("/api/v1/pods", { fieldSelector: "status.phase=Pending" });
+  return { storage, ...disks, liveVolumes, pods, follows: record?.recovery.id, unfinished };
 }

@@ -3,7 +3,12 @@ import {
   shareKey,
   shareName,
 } from "../../../config/model/storage/machineShares";
-import { machineSharesOf } from "../../../config/model/apps/shares";
+import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
+import { emptySharesOf } from "../../../config/model/apps/shareChecks";
+import { exportsOf, machineSharesOf, placeOf } from "../../../config/model/apps/shares";
+import { savedClaimName, sharedClaimName } from "../../../config/model/storage/sharedVolume";
+import type { AnyShare } from "../../../config/sections/sharedStorage";
+import { claimNamesOf } from "../../stack/cluster/objects";
 import type { Settings } from "../../../config/sections/settings";
 import type { Loss, ShareFate } from "../../backups/loss/loss";
 import { deployedLayout, destinationsOf, shareAt } from "../../backups/recovery/sharePlaces";
@@ -11,7 +16,7 @@ import type { Resource } from "../../stack/state/resources";
 import { deployedPlace, fileSystemOf, shareDoubt } from "../../stack/vendors/machineDisks";
 import type { MachineView } from "./ownMachines";
 
-/* What has become of the shares on machines. The state has their former places, and the stack file their next ones. */
+/* What has become of the shares. The state has the former places of those on machines, and the stack file their next ones. */
 
 type Presence = "present" | "absent" | "unknown";
 
@@ -127,10 +132,22 @@ export interface ShareSurvey extends Required<Pick<Loss, "shares">> {
   readonly refusals: readonly string[];
 }
 
+/** The `placeOf` of each share on which a pod refuses to start. */
+function emptyShares(settings: Settings, pods: readonly Pod[]): readonly string[] {
+  const isRefusedBy = (share: AnyShare, pod: Pod): boolean =>
+    emptySharesOf(pod).includes(savedClaimName(share)) &&
+    claimNamesOf(pod).includes(sharedClaimName(share));
+  return exportsOf(settings)
+    .filter((share) => pods.some((pod) => isRefusedBy(share, pod)))
+    .map(placeOf);
+}
+
+/** @param pods of a cluster that runs */
 export function surveyShares(
   settings: Settings,
   resources: readonly Resource[],
   views: readonly MachineView[] = [],
+  pods: readonly Pod[] = [],
 ): ShareSurvey {
   const shares: Record<string, ShareFate> = {};
   const doubts: string[] = [];
@@ -146,6 +163,9 @@ export function surveyShares(
     doubts.push(...doubtsOf(share, settings, resources, views));
     if (former) refusals.push(...refusalsOf(share, former, views));
   }
+  // The state can name the new disk already, and does not change with a new NFS export.
+  for (const place of emptyShares(settings, pods))
+    if (shares[place] !== "missing") shares[place] = "lost";
   return { shares, doubts, refusals };
 }
 

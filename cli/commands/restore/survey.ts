@@ -186,7 +186,12 @@ async function propose(
     shares,
     doubts: ofShares,
     refusals,
-  } = surveyShares(run.settings, isSettled || !isNewCluster ? resources : [], views.machines);
+  } = surveyShares(
+    run.settings,
+    isSettled || !isNewCluster ? resources : [],
+    views.machines,
+    survey.pods,
+  );
   const newDataDisks = (views.machines ?? []).flatMap((view) =>
     view.hasNewDisk ? view.node.name : [],
   );

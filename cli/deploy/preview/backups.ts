@@ -1,13 +1,24 @@
 import { resolveApp } from "../../../config/model/apps/resolve";
 import { resolvedAppsOf } from "../../../config/model/apps/resolved";
-import { inheritedBackupsOf, sharedDirectoriesOf } from "../../../config/model/apps/shares";
+import {
+  distinctExports,
+  exportsOf,
+  inheritedBackupsOf,
+  sharedDirectoriesOf,
+} from "../../../config/model/apps/shares";
 import { backupPrefix } from "../../../config/model/backups/destination";
 import { inventoryOf } from "../../../config/model/backups/inventory";
 import type { DataEntry } from "../../../config/model/backups/dataEntry";
+import { isInShareBackup } from "../../../config/model/backups/shareBackups";
 import { verifyRunsOf } from "../../../config/model/backups/server";
 import { daysPerMonth } from "../../../config/base/cron";
 import type { Settings } from "../../../config/sections/settings";
+import { textAt } from "../../../config/base/json";
+import { firstUploadText } from "../../../config/model/cluster/firstUpload";
+import { savedClaimName } from "../../../config/model/storage/sharedVolume";
+import { sharesNamespace } from "../../../config/sections/sharedStorage";
 import { groupBy } from "../../base/groupBy";
+import type { PreviewEvents } from "./events";
 
 const width = 96;
 
@@ -75,7 +86,11 @@ const halfSaved = (inventory: readonly DataEntry[], settings: Settings): readonl
     const paths = [
       ...(settings.appBackups ? (entry.skipBackup ?? []) : Object.keys(app.volumes)),
       ...sharedDirectoriesOf(entry, settings)
-        .filter(({ storage }) => !storage?.readOnly && !(storage?.backup && settings.backup))
+        .filter(
+          ({ storage = {}, directory }) =>
+            !storage.readOnly &&
+            !(settings.backup && isInShareBackup(settings, storage, directory)),
+        )
         .map(({ mountPath }) => mountPath),
     ].filter(
       (path) => !caches.includes(path) && !inherited.some((volume) => volume.mountPath === path),
@@ -84,6 +99,21 @@ const halfSaved = (inventory: readonly DataEntry[], settings: Settings): readonl
       ? []
       : `warning: the database of ${app.name} has a backup, and its files in ${[...new Set(paths)].join(", ")} have none (docs/applications/shares.md#where-the-photos-go)`;
   });
+
+/** For each share that a plan gives a backup, unless the program has printed the same. */
+export function firstUploadLines(
+  settings: Settings,
+  { changes, warnings }: Pick<PreviewEvents, "changes" | "warnings">,
+): readonly string[] {
+  const created = changes
+    .filter(({ kind, operation }) => kind === "PersistentVolumeClaim" && operation === "create")
+    .filter(({ after }) => textAt(after, "metadata", "namespace") === sharesNamespace)
+    .map(({ after }) => textAt(after, "metadata", "name"));
+  return distinctExports(exportsOf(settings))
+    .filter((share) => created.includes(savedClaimName(share)))
+    .map((share) => firstUploadText(share, settings))
+    .filter((text) => !warnings.some((warning) => warning.includes(text)));
+}
 
 /** What is backed up and where, with the sizes that the stack file allows, and what is not. @param apps only theirs */
 export function backupLines(settings: Settings, apps?: readonly string[]): readonly string[] {

@@ -11,7 +11,7 @@ import type { Settings } from "../../../config/sections/settings";
 import { allowancesKey, policyKey, splitOffer } from "../../../policies/engine/stackFileLine";
 import { groupBy } from "../../base/groupBy";
 import { table } from "../../base/terminal/table";
-import { backupLines } from "./backups";
+import { backupLines, firstUploadLines } from "./backups";
 import { accessLines, editLines, lanLines, publicLines, restartLines, riskLines } from "./edits";
 import { isRejected, isStopped, type PreviewedChange, type PreviewEvents, signs } from "./events";
 import { detailsOf, findingLines, isCostReport } from "./findings";
@@ -98,7 +98,7 @@ function staticRecordSection(
 /** All backups if their platform changes, or else those of the applications whose data does. */
 function backupSection(
   settings: Settings,
-  { changes }: PreviewEvents,
+  { changes, warnings }: PreviewEvents,
   isWhole: boolean,
 ): readonly string[] {
   const ofData = changes.filter(
@@ -116,7 +116,10 @@ function backupSection(
   const apps = ofData
     .flatMap(({ subject, after }) => [subject.name, textAt(after, "metadata", "name")])
     .filter(Boolean);
-  return section("Backups", backupLines(settings, isAll ? undefined : apps));
+  return section("Backups", [
+    ...backupLines(settings, isAll ? undefined : apps),
+    ...firstUploadLines(settings, { changes, warnings }),
+  ]);
 }
 
 /** The report ends with all offers in one section. */

@@ -42,16 +42,22 @@ async function saveIncompleteRun(context: UpContext, next: string): Promise<read
 /** @returns the cause and the next step */
 function explainFailure(
   ofEngine: string,
-  { wrongImages, hasOtherFailures }: DeploymentWatch,
+  { wrongImages, withEmptyShares, hasOtherFailures }: DeploymentWatch,
   again: string,
 ): readonly [string, string] {
-  if (wrongImages.length === 0) return [ofEngine, `correct the cause, and run ${again}`];
-  const lines = wrongImages.map(
-    (image) => `stopped waiting: the image does not exist or is private, got "${image}"`,
-  );
+  const lines = [
+    ...wrongImages.map(
+      (image) => `stopped waiting: the image does not exist or is private, got "${image}"`,
+    ),
+    ...withEmptyShares.map((app) => `stopped waiting: a share lacks the files of ${app}`),
+  ];
+  if (lines.length === 0) return [ofEngine, `correct the cause, and run ${again}`];
+  const restarts = withEmptyShares.map((app) => `hybrid app restart ${app} --empty-share`);
   return [
     [...(hasOtherFailures ? [ofEngine] : []), ...lines].join("\n"),
-    `correct the image or the credentials of its registry, and run ${again}`,
+    restarts.length > 0
+      ? `if the share is lost, run 'hybrid restore'. To start without its files: ${[...restarts, again].join(" && ")}`
+      : `correct the image or the credentials of its registry, and run ${again}`,
   ];
 }
 

@@ -10,10 +10,11 @@ import {
 } from "../../../config/base/json";
 import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { emptySharesOf } from "../../../config/model/apps/shareChecks";
 import { printable } from "../../base/terminal/printable";
 import { type ClusterReader, podReport, problemOf, secretsIn } from "../../health/pods/podReport";
 import { safeMessage } from "../../health/pods/podText";
-import { isDeleted, nameOf, phaseOf } from "../../stack/cluster/objects";
+import { claimNamesOf, isDeleted, nameOf, phaseOf } from "../../stack/cluster/objects";
 import type { PlannedResource } from "../guard/plan";
 import { servedResource } from "./servedResource";
 
@@ -75,6 +76,8 @@ export class WaitReport {
   public reasons: readonly string[] = [];
   /** An image of the present spec that will never start. */
   public wrongImage: string | undefined;
+  /** The application, if its pod refuses to start on a share of the present spec. */
+  public withEmptyShare: string | undefined;
   readonly #pulls = new ImagePulls();
   readonly #shown = new Map<string, string>();
   readonly #inputs: JsonObject;
@@ -90,6 +93,7 @@ export class WaitReport {
   /** @returns the reasons that are new */
   public async observe(api: ClusterReader, waitedSeconds: number): Promise<readonly string[]> {
     this.wrongImage = undefined;
+    this.withEmptyShare = undefined;
     const isRelease = this.resource.type === resourceType.release;
     const object = isRelease ? {} : await this.#read(api);
     const images = [
@@ -126,6 +130,10 @@ export class WaitReport {
     for (const [key, report] of fresh) this.#shown.set(key, await report());
     this.reasons = [...reports.keys()].flatMap((key) => this.#shown.get(key) ?? []);
     this.wrongImage = wrongImage && printable(wrongImage);
+    const claims = claimNamesOf(objectAt(object, "spec", "template"));
+    const isHeld = (pod: Pod): boolean =>
+      emptySharesOf(pod).length > 0 && claimNamesOf(pod).every((claim) => claims.includes(claim));
+    if (pods.some(isHeld)) this.withEmptyShare = this.#namespace;
     return fresh.flatMap(([key]) => this.#shown.get(key) ?? []);
   }
 

@@ -17,11 +17,13 @@ type WatchContext = Pick<StackContext, "state" | "administrator" | "progress" | 
 /** The engine prints the type without its version: `kubernetes:apps/v1:Deployment` can be `kubernetes:apps:Deployment`. */
 const unversioned = (step: string): string => step.replace(/\/[^:\s]*:/, ":");
 
-/** Shows why a deployment waits, and stops it when it waits for nothing but wrong images. */
+/** Shows why a deployment waits, and stops it when it waits for nothing but wrong images and empty shares. */
 export class DeploymentWatch {
   public readonly steps = new EngineSteps();
   /** The images for which it has stopped the engine. */
   public wrongImages: readonly string[] = [];
+  /** The applications with an empty share, for which it has stopped the engine. */
+  public withEmptyShares: readonly string[] = [];
   /** Whether a step had failed before that. */
   public hasOtherFailures = false;
   readonly #planned: ReadonlyMap<string, PlannedResource>;
@@ -69,7 +71,7 @@ export class DeploymentWatch {
 
   /** @param now in seconds */
   public async poll(now: number): Promise<void> {
-    if (this.wrongImages.length > 0) return;
+    if (this.wrongImages.length + this.withEmptyShares.length > 0) return;
     for (const step of this.steps.pending) {
       // A cluster that does not respond must not end the run.
       const fresh = await this.#observe(step, now).catch(() => []);
@@ -78,11 +80,14 @@ export class DeploymentWatch {
     }
     // An interruption cancels every step in progress, such as a Helm upgrade or the order of a server.
     const { pending, status } = this.steps;
-    const images = pending.flatMap((step) => this.#waits.get(step)?.report.wrongImage ?? []);
-    const isStuck = images.length > 0 && images.length === pending.length;
+    const stuck = pending
+      .flatMap((step) => this.#waits.get(step)?.report ?? [])
+      .filter(({ wrongImage, withEmptyShare }) => (wrongImage ?? withEmptyShare) !== undefined);
+    const isStuck = stuck.length > 0 && stuck.length === pending.length;
     if (!isStuck || status !== this.#idle.status) this.#idle = { status, since: now };
     if (now - this.#idle.since < idleSeconds) return;
-    this.wrongImages = [...new Set(images)];
+    this.wrongImages = [...new Set(stuck.flatMap(({ wrongImage }) => wrongImage ?? []))];
+    this.withEmptyShares = [...new Set(stuck.flatMap((report) => report.withEmptyShare ?? []))];
     this.hasOtherFailures = this.steps.failed.size > 0;
     this.stop();
   }

@@ -12,6 +12,7 @@ import {
 } from "../../stack/cluster/objects";
 import { containersCause } from "./containerCause";
 import { lastWarning, type StatusContext } from "./context";
+import { emptyShareCause } from "./emptyShare";
 import { missingDiskCause } from "./missingDisk";
 import {
   type Cause,
@@ -110,5 +111,9 @@ export function podCause(context: StatusContext, pod: Pod, main?: string): Cause
   const ofDisk = missingDiskCause(context, pod);
   if (ofDisk || isReady(pod) || !isActive(pod)) return ofDisk;
   if (nodeNameOf(pod) === "") return pendingCause(context, pod);
-  return containersCause(context, pod, main) ?? preparationCause(context, pod);
+  return (
+    emptyShareCause(context, pod) ??
+    containersCause(context, pod, main) ??
+    preparationCause(context, pod)
+  );
 }

@@ -1,6 +1,16 @@
 import { volumeDirectory } from "../snapshotScripts";
+import { marksDirectory } from "../../../catalog/apps/foreignFiles";
+import { scriptFile } from "../../../config/base/kubernetes/scriptFile";
+import { skipTag } from "../../../config/model/storage/skipPatterns";
+import { sharedStorageClass } from "../../../config/sections/sharedStorage";
 import { restoreMarker } from "../names";
-import { failedRun, openSeries, takeSeriesSnapshot, useCopiedPrograms } from "../series";
+import {
+  failedRun,
+  openSeries,
+  snapshotTags,
+  takeSeriesSnapshot,
+  useCopiedPrograms,
+} from "../series";
 
 /* Scripts for the pods in the namespace of a claim. `$NAME` is the claim, or the cluster of CloudNativePG. */
 
@@ -10,18 +20,39 @@ export const dumpPath = (name: string): string => `/${name}.dump`;
 const volume = `"${claimPath("$NAME")}"`;
 const dump = `"${dumpPath("$NAME")}"`;
 
+/** The tag of a share's snapshot if applications have accepted that share. It can be empty, as an inbox is. */
+export const markedTag = "marked";
+
+const shareFunctions = scriptFile(__dirname, "share.sh", {
+  MARKS: marksDirectory,
+  RESTORE_MARKER: restoreMarker,
+  DISK_TAG: snapshotTags.disk,
+});
+
+/** Names the disk, and adds the options of restic for a share to `$@`. */
+const addClaim = `case ,\${TAGS:-}, in
+  *,class=${sharedStorageClass},*) add_share; set -- "$@" --exclude "$volume/${marksDirectory}" \${marked:+--tag ${markedTag}} ;;
+  *) add_volume "$volume" ;;
+esac
+if [ -n "\${SKIPS:-}" ]; then
+  printf '%s\\n' "$SKIPS" | sed "s,/,$volume/," >/tmp/skips
+  set -- "$@" --exclude-file /tmp/skips --tag "${skipTag}$(printf %s "$SKIPS" | base64 -w 0)"
+fi`;
+
 /** The pod asks to run again as the `<user>:<group>` in its termination message. */
 export const otherUserCode = 75;
 
 /** With `FINDS_USER`, no pod has told who can read the files. The marker of a restore that was given up counts for a week. */
 export const claimBackupScript = `
+volume=${volume}
+${shareFunctions}
 if [ -n "\${FINDS_USER:-}" ]; then
-  file=$(find ${volume} -maxdepth 3 ! -user 0 2>/dev/null | head -n 1)
+  file=$(find_saved -maxdepth 3 ! -user 0 -print 2>/dev/null | head -n 1)
   [ -z "$file" ] || { stat -c %u:%g "$file" >/dev/termination-log; exit ${otherUserCode}; }
 fi
 ${openSeries}
-add_volume ${volume}
 set --
+${addClaim}
 if [ "$SERIES" = claim ] && [ -n "$(find ${volume}/${restoreMarker} -mtime -7 2>/dev/null)" ]; then
   echo "A restore of $NAME has not ended, so this backup counts as incomplete"
   set -- --tag ${failedRun}

@@ -43,6 +43,7 @@ def writers($claim):
       | ($space.metadata.labels["pod-security.kubernetes.io/enforce"] != "restricted" and (($isShared | not) or $writer.user == 0)) as $isRoot
       | {kind: "volumes", name: $name, node: $live.spec.nodeName, tolerations: ($live // $users[0]).spec.tolerations, fsGroup: $writer.fsGroup}
       + (if ($directory // ".") == "." then {} else {$directory} end)
+      + (.metadata.annotations["__SKIP_ANNOTATION__"] | if . then {skips: .} else {} end)
       + (if $isRoot then {user: 0, group: 0} elif ($writer.user // 0) != 0 then $writer | {user, group, groups} else {} end)
       + {problem: (
           if .spec.volumeMode == "Block" then "a block device has no files. Fix: label the claim __BACKUP_MARK__=false"

@@ -7,6 +7,7 @@ import {
 import { backupSites } from "../../../config/model/backups/server";
 import { scriptFile } from "../../../config/base/kubernetes/scriptFile";
 import { placementOf } from "../../../config/model/nodes/placement";
+import { skipAnnotation } from "../../../config/model/storage/skipPatterns";
 import { sharedStorageClass } from "../../../config/sections/sharedStorage";
 import { tenantBackupClass, tenantLabel } from "../../../config/base/kubernetes/tenantLabel";
 import type { Settings, Site } from "../../../config/sections/settings";
@@ -54,6 +55,7 @@ const [clientLabel = ""] = Object.keys(claimClientLabel);
 export const searchProgram: string = scriptFile(__dirname, "search.jq", {
   BACKUP_MARK: backupMark,
   DIRECTORY_MARK: savedDirectoryMark,
+  SKIP_ANNOTATION: skipAnnotation,
   SHARED_STORAGE_CLASS: sharedStorageClass,
   CLIENT_LABEL: clientLabel,
   DATABASE_LABEL: databaseLabel,
@@ -91,6 +93,7 @@ export const podProgram = `
 | .spec.containers[0].env += [{name: "TAGS", value: ($item
     | {uid: .claim.uid, size, class, mode, user, group, fsGroup, groups: (.groups // [] | map(tostring) | join(":"))}
     | to_entries | map(select((.value // "") != "") | "\\(.key)=\\(.value)") | join(","))}]
+| if $item.skips then .spec.containers[0].env += [{name: "SKIPS", value: $item.skips}] else . end
 | if $item.isTenant then .spec.priorityClassName = "${tenantBackupClass}" else . end
 | if $item.kind == "database" then .
   elif $item.user == null then .spec.containers[0].env += [{name: "FINDS_USER", value: "true"}]

@@ -1,10 +1,8 @@
 import { posix } from "node:path";
-import type { Settings } from "../../sections/settings";
 import type { AnyShare } from "../../sections/sharedStorage";
 import { sharedClaimName } from "../storage/sharedVolume";
 import type { App } from "./app";
 import { isOnMachine, type MachineShare, shareName } from "../storage/machineShares";
-import { appsIn } from "./resolved";
 import { type Exports, named, sharedDirectoriesOf } from "../storage/sharedDirectories";
 
 /* The shares of a stack, and what is backed up of them. */
@@ -23,8 +21,8 @@ export const exportsOf = ({ sharedStorage, shares = {} }: Exports): readonly Any
 export const machineSharesOf = (exports: Exports): readonly MachineShare[] =>
   exportsOf(exports).filter(isOnMachine);
 
-export const savedExportsOf = (exports: Exports): readonly AnyShare[] =>
-  distinctExports(exportsOf(exports).filter(({ backup }) => backup));
+/** Whether `hybrid:backup` covers it. backups/shareBackups.ts decides which of its directories. */
+export const wantsBackup = ({ backup, readOnly }: AnyShare): boolean => backup ?? !readOnly;
 
 /** Names it for the owner. On a machine, that does not change with the disk or the node. */
 export const placeOf = (share: AnyShare): string =>
@@ -52,9 +50,3 @@ export const inheritedBackupsOf = (
       ? { mountPath, ...(directory === "." ? storage : directoryIn(storage, directory)) }
       : [],
   );
-
-/** All that the stack file has backed up of its exports. Each has a claim of its own. */
-export const savedDirectoriesOf = (settings: Settings): readonly AnyShare[] => [
-  ...savedExportsOf(settings),
-  ...appsIn(settings).flatMap((app) => inheritedBackupsOf(app, settings)),
-];

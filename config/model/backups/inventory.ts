@@ -1,12 +1,7 @@
 import type { App } from "../apps/app";
 import { appsIn } from "../apps/resolved";
-import {
-  exportsOf,
-  inheritedBackupsOf,
-  placeOf,
-  savedDirectoriesOf,
-  savedExportsOf,
-} from "../apps/shares";
+import { exportsOf, inheritedBackupsOf, placeOf, wantsBackup } from "../apps/shares";
+import { savedDirectoriesOf, savedExportsOf, unsavedLibrariesOf } from "./shareBackups";
 import { containersOf } from "../apps/containers";
 import type { Settings } from "../../sections/settings";
 import { sharesNamespace } from "../../sections/sharedStorage";
@@ -121,15 +116,17 @@ const objectData = (settings: Settings): DataEntry => ({
   }),
 });
 
-/** Stands for all exports without `backup`. An annotation on a claim can also opt one in. */
+/** Stands for the shares that are read-only, or opt out. An annotation on a claim can also opt one in. */
 export const otherDirectories = "shared directories";
 
 function exportData(settings: Settings): readonly DataEntry[] {
   const saved = savedExportsOf(settings);
   const name = `${savedDirectoriesOf(settings).length > 0 ? "other " : ""}${otherDirectories}`;
+  const wanted = exportsOf(settings).filter(wantsBackup);
   const hasOthers = exportsOf(settings).some(
-    (exported) => !saved.map(placeOf).includes(placeOf(exported)),
+    (exported) => !wanted.map(placeOf).includes(placeOf(exported)),
   );
+  const libraries = wanted.flatMap((share) => unsavedLibrariesOf(share, settings)).map(placeOf);
   return [
     ...saved.map((exported) =>
       directoryData(
@@ -137,6 +134,9 @@ function exportData(settings: Settings): readonly DataEntry[] {
         sharesNamespace,
         settings,
       ),
+    ),
+    ...[...new Set(libraries)].map(
+      (place) => ({ name: `media library ${place}`, kind: "directory", backup: optIn }) as const,
     ),
     ...(hasOthers ? [{ name, kind: "directory", backup: optIn } as const] : []),
   ];

@@ -1,14 +1,13 @@
 import { charts, type InstalledChart } from "../../../catalog";
 import { containers } from "../../../catalog/containers";
 import { machineVolumes } from "../../../catalog/localPath";
-import { type Exports, exportsOf } from "../apps/shares";
+import { type Exports, exportsOf, wantsBackup } from "../apps/shares";
 import { backupNamespace } from "../backups/server";
 import type { PlannedPods, PlannedRelease } from "../features/plan";
 import { podsOfPlan } from "./pods";
 import type { CoreSettings, Settings, Site } from "../../sections/settings";
 import { sharesNamespace } from "../../sections/sharedStorage";
 import type { ValidParts } from "../../sections/values/validParts";
-import { valueAt } from "../../base/values";
 import { homeNamespace, isHomeOnly } from "../network/homeAccess";
 import { hasAccountAt } from "../nodes/topology";
 import { machinesWithVolumes } from "../storage/volumeClasses";
@@ -177,7 +176,7 @@ export function installedParts(settings: InstallationSettings): readonly Install
     ...(inference?.hostname === undefined ? [] : [inferencePart(settings)]),
     ...(settings.apps?.some(isHomeOnly) ? [homeAccessPart] : []),
     ...(settings.appBackups === undefined ? [] : [backupPart]),
-    ...(exportsOf(settings as Exports).some((exported) => valueAt(exported, "backup") === true)
+    ...(settings.appBackups !== undefined && exportsOf(settings as Exports).some(wantsBackup)
       ? [sharesPart]
       : []),
     ...features.map(({ key, plan }) => ({

@@ -27,7 +27,7 @@ import type { Ground } from "./home";
 
 /*
  * The control plane has the volume of `wiki` on a dataDisk, the directory `notes` beside it, and the disk `photos`,
- * of which only the directory of `gallery` has a backup.
+ * whose backup leaves out the directory of `gallery`, which has its own.
  * The worker has the volume of `player`, the directory `scraps` without a backup, and the disk `films`.
  */
 
@@ -155,7 +155,7 @@ class Home {
     const shares: JsonObject = {
       notes: { node: nameOf(controlPlane), backup: true },
       photos: { node: nameOf(controlPlane), filesystem: photos },
-      scraps: { node: nameOf(worker) },
+      scraps: { node: nameOf(worker), backup: false },
       films: { node: nameOf(worker), filesystem: films, backup: true },
     };
     owner.edit((file) => {

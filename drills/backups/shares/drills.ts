@@ -1,4 +1,5 @@
 import { readFileSync, writeFileSync } from "node:fs";
+import { marksDirectory } from "../../../catalog/apps/foreignFiles";
 import { machineVolumes } from "../../../catalog/localPath";
 import { readDisks } from "../../../cli/health/status/disks";
 import {
@@ -6,6 +7,8 @@ import {
   shareLink,
   shareMountPoint,
 } from "../../../config/model/storage/machineShares";
+import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
+import { emptySharesOf } from "../../../config/model/apps/shareChecks";
 import { backupNamespace } from "../../../config/model/backups/server";
 import { sharesNamespace } from "../../../config/sections/sharedStorage";
 import { savedClaimName } from "../../../config/model/storage/sharedVolume";
@@ -42,7 +45,7 @@ const inApp = (context: Context, app: string, script: string): Promise<string> =
 const listing = (context: Context, top: string): Promise<string> =>
   onNode(
     context,
-    `cd ${top}; busybox find . -mindepth 1 | sort | xargs -r stat -c '%n %u:%g %a %s'`,
+    `cd ${top}; busybox find . -mindepth 1 -name ${marksDirectory} -prune -o -print | sort | xargs -r stat -c '%n %u:%g %a %s'`,
   );
 
 const oldFiles = (context: Context): Promise<string> => listing(context, `${filesOf(oldDisk)}/old`);
@@ -69,6 +72,13 @@ const isAvailable = async ({ stage }: Context): Promise<boolean> =>
 
 const hasEvent = async ({ stage }: Context, namespace: string, text: string): Promise<boolean> =>
   (await stage.kubectl("get", "events", "-n", namespace)).includes(text);
+
+/** Waits until the check of a share has refused the newest pod of an application. */
+function isHeld(context: Context, app: string): Promise<unknown> {
+  const isRefused = async (): Promise<boolean> =>
+    (await context.stage.pods(app)).some((pod) => emptySharesOf(pod as Pod).length > 0);
+  return context.eventually(`${app} refuses the empty share`, true, isRefused);
+}
 
 export const setup: Drill<RealNodeStage> = {
   name: "setup",
@@ -168,7 +178,10 @@ const likeVolume: Drill<RealNodeStage> = {
     await inApp(context, "library", "rm /films/large");
     await hybrid(
       context,
-      await prints("app restore library --all --replace", /app restore shares .*--at \w+/),
+      await prints(
+        "app restore library --all --replace",
+        new RegExp(`app restore shares .*${savedClaimName(films)} --at \\w+`),
+      ),
     );
     context.check(
       "the deleted file",
@@ -204,7 +217,8 @@ const missingDisk: Drill<RealNodeStage> = {
 
 const lostDisk: Drill<RealNodeStage> = {
   name: "lost disk",
-  description: "no container starts again without it, and a new disk gets the files of its backup",
+  description:
+    "no container starts again without it, or on a new disk, until that has the files of its backup",
   run: async (context) => {
     const { stage } = context;
     const saved = await listing(context, filesOf(oldDisk));
@@ -226,13 +240,56 @@ const lostDisk: Drill<RealNodeStage> = {
     await stage.kubectl(
       ...`wait pvc/${claim} -n ${sharesNamespace} --for=jsonpath={.status.phase}=Bound`.split(" "),
     );
+    for (const app of apps) await isHeld(context, app);
+    context.check("files on the empty disk", await listing(context, filesOf(newDisk)), "");
     await hybrid(context, `app restore ${sharesNamespace} --volume ${claim} --replace`);
+    for (const app of apps) await hybrid(context, `app restart ${app}`);
     context.check("the files of the new disk", await listing(context, filesOf(newDisk)), saved);
     for (const app of apps) {
       await context.eventually(`${app} reads the new disk`, "film", () =>
         inApp(context, app, "cat /films/old/film").catch(String),
       );
     }
+  },
+};
+
+const replacedExport: Drill<RealNodeStage> = {
+  name: "replaced export",
+  description:
+    "a share without the key 'backup' is emptied at its path: it starts no application and gets no backup, until the owner agrees or restores it",
+  run: async (context) => {
+    const { stage } = context;
+    const claim = savedClaimName({ node: nodeName });
+    const restore = `app restore ${sharesNamespace} --volume ${claim}`;
+    await inApp(context, "library", "echo letter >/media/letter; echo later >/media/own/later");
+    await hybrid(context, `backup ${sharesNamespace}`);
+    await inApp(context, "library", "echo junk >/media/junk");
+    await hybrid(context, `${restore} --replace`);
+    context.check(
+      "--replace deletes a newer file, and keeps what the backup leaves out",
+      await inApp(context, "library", "ls /media/junk /media/own/later 2>/dev/null || :"),
+      "/media/own/later",
+    );
+
+    await onNode(context, `cd ${beside}; rm -r ${marksDirectory} ./*`);
+    for (const app of apps) await stage.kubectl("delete", "pods", "--all", "-n", app);
+    for (const app of apps) await isHeld(context, app);
+    context.check("files on the share", await listing(context, beside), "");
+    const status = await hybrid(context, "status", 1);
+    context.check("the cause", status.includes("the share sharedStorage lacks its files"), true);
+    const refused = await hybrid(context, `backup ${sharesNamespace}`, 1);
+    context.check("the fix of the backup", refused.includes(restore), true);
+
+    await hybrid(context, "app restart downloader --empty-share");
+    context.check("its files", await inApp(context, "downloader", "ls /media"), "");
+    await hybrid(context, "app restart library", 1);
+    await hybrid(context, restore);
+    await hybrid(context, "app restart library");
+    context.check(
+      "the restored file",
+      await inApp(context, "library", "cat /media/letter"),
+      "letter",
+    );
   },
 };
 
@@ -243,5 +300,6 @@ export const drills: readonly Drill<RealNodeStage>[] = [
   likeVolume,
   missingDisk,
   lostDisk,
+  replacedExport,
   recorded,
 ];

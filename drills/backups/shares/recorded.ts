@@ -1,4 +1,5 @@
 import { readFileSync, writeFileSync } from "node:fs";
+import { marksDirectory } from "../../../catalog/apps/foreignFiles";
 import { shareDirectory } from "../../../config/model/storage/machineShares";
 import { repositoryPath } from "../../../config/model/backups/server";
 import { sharesNamespace } from "../../../config/sections/sharedStorage";
@@ -29,7 +30,7 @@ const savedWith = (filesystem: string) =>
 const listing = (context: Context, top: string): Promise<string> =>
   onNode(
     context,
-    `cd ${top}; busybox find . -mindepth 1 -exec busybox stat -c '%N %u:%g %a %Y' {} ';' -type f -exec sha256sum {} ';' | LC_ALL=C sort`,
+    `cd ${top}; busybox find . -mindepth 1 -name ${marksDirectory} -prune -o -exec busybox stat -c '%N %u:%g %a %Y' {} ';' -type f -exec sha256sum {} ';' | LC_ALL=C sort`,
   );
 
 const writeSamples = `mkdir -p 'my films/empty'
@@ -58,7 +59,7 @@ export const recorded: Drill<RealNodeStage> = {
     const recording = recordedBy("0.6.0");
     for (const { app, claim, top, folder } of savedWith(newDisk)) {
       await upload(`${recording}/bucket/${folder}`, folder, endpoint);
-      await onNode(context, `rm -r ${top}/*`);
+      await onNode(context, `mkdir -p ${top}; rm -rf ${top}/*`);
       await hybrid(context, `app restore ${app} --volume ${claim}`);
       const saved = readFileSync(`${recording}/${app}.txt`, "utf8");
       context.check(

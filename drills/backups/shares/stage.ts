@@ -5,6 +5,7 @@ import { images, tags } from "../../../catalog/images";
 import { machineVolumes } from "../../../catalog/localPath";
 import { shareMountPoint } from "../../../config/model/storage/machineShares";
 import { isObject, type Json, type JsonObject, objectAt, textAt } from "../../../config/base/json";
+import { shareCheckLabel, shareCheckName } from "../../../config/model/apps/shareChecks";
 import { root } from "../../../config/base/root";
 import { onSite } from "../../../config/base/kubernetes/siteLabel";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
@@ -131,6 +132,9 @@ const impatient = (object: JsonObject): JsonObject =>
 const isStorage = ({ kind }: JsonObject): boolean =>
   /^(StorageClass|PersistentVolume)/.test(textAt(kind));
 
+const isShareList = (object: JsonObject): boolean =>
+  textAt(object, "metadata", "labels", shareCheckLabel) !== "";
+
 /** Applies the program's objects. Volumes and claims keep their classes. */
 export async function deploy({ stage }: Context, filesystem: string): Promise<void> {
   const program = await renderProgram(sectionsWith(filesystem), { secrets });
@@ -140,7 +144,12 @@ export async function deploy({ stage }: Context, filesystem: string): Promise<vo
     ...(await chartObjects(release)),
     ...program.objectsOf("backups", "shareBackups", "apps").map(impatient),
   ];
-  await stage.apply(objects.filter((one) => !isStorage(one)));
+  // As Pulumi does, it replaces the Jobs, and creates the lists of shares after them.
+  const jobs = ["jobs", "--all-namespaces", `--field-selector=metadata.name=${shareCheckName}`];
+  await stage.kubectl("delete", ...jobs);
+  await stage.apply(objects.filter((one) => !isStorage(one) && !isShareList(one)));
   for (const object of objects.filter(isStorage))
     await stage.client.apply(object as ApiObject, { manager: "drill" });
+  await stage.kubectl("wait", ...jobs, "--for=condition=Complete", "--timeout=10m");
+  await stage.apply(objects.filter(isShareList));
 }

@@ -8,10 +8,12 @@ import type { RestoreRun } from "../../../cli/commands/restore/context";
 import { askAboutExport } from "../../../cli/commands/restore/lostExport";
 import { surveyShares } from "../../../cli/commands/restore/shares";
 import { appsIn } from "../../../config/model/apps/resolved";
-import { inheritedBackupsOf, savedExportsOf } from "../../../config/model/apps/shares";
+import { inheritedBackupsOf } from "../../../config/model/apps/shares";
+import { savedExportsOf } from "../../../config/model/backups/shareBackups";
 import { parseState } from "../../../config/base/pulumi/state";
 import type { Settings } from "../../../config/sections/settings";
 import { savedClaimName } from "../../../config/model/storage/sharedVolume";
+import { skipTag } from "../../../config/model/storage/skipPatterns";
 import { exampleInput } from "../../support/examples";
 import { hardware, machineNode } from "../../support/hardware";
 import { recordedText } from "../../support/recordedState";
@@ -46,6 +48,11 @@ const savedClaims = (settings: Settings): readonly string[] => [
   ),
 ];
 
+const skipTagsOf = (settings: Settings, id: string): string[] =>
+  savedExportsOf(settings)
+    .filter((one) => one.skips !== "" && id === `shares/${savedClaimName(one)}`)
+    .map(({ skips }) => skipTag + btoa(skips));
+
 interface Case {
   readonly shares?: Loss["shares"];
   /** Without them, the command has `--yes`. */
@@ -70,10 +77,13 @@ async function plan(
       `_repositories/${name}`,
       savedClaims(former)
         .filter((id) => id.startsWith(name))
-        .map((id) => snapshot("claim", id.replace(name, "/volumes"))),
+        .map((id) =>
+          snapshot("claim", id.replace(name, "/volumes"), night, { tags: skipTagsOf(former, id) }),
+        ),
     ]),
   );
-  const claims = savedClaims(settings).map((id) => ({
+  // Immich also has the claim that it mounts.
+  const claims = [...savedClaims(settings), "immich/shared-00000000"].map((id) => ({
     ...claim(id),
     spec: { storageClassName: "shared" },
   }));
@@ -105,16 +115,21 @@ const whole = stack({ a: saved }, "a:immich", "a:notes");
 const renamed = stack({ b: saved }, "b:immich", "b:notes");
 
 it.each([
-  ["nothing changes", own, own, ["a/immich = a/immich"]],
-  ["'backup' is added", own, whole, ["a/immich > a/immich"]],
-  ["'backup' is removed", whole, own, ["a > a"]],
+  ["nothing changes", own, own, ["a = a", "a/immich = a/immich"]],
+  ["'backup' is added", own, whole, ["a = a", "a/immich > a/immich"]],
+  ["'backup' is removed", whole, own, ["a = a"]],
   ["the share is renamed", whole, renamed, ["a > b"]],
-  ["the directory is renamed", own, stack({ a: disk }, "a:photos"), ["a/immich > a/photos"]],
+  [
+    "the directory is renamed",
+    own,
+    stack({ a: disk }, "a:photos"),
+    ["a = a", "a/immich > a/photos"],
+  ],
   [
     "an export becomes a disk",
     stack({ a: nas }, "a:immich"),
     own,
-    ["192.168.1.5:/tank/immich > a/immich"],
+    ["192.168.1.5:/tank > a", "192.168.1.5:/tank/immich > a/immich"],
   ],
   [
     "one application leaves",
@@ -142,7 +157,12 @@ it.each([
 it("needs the owner's word for a new disk that may have the files already", async () => {
   const former = stack({ a: nas }, "a:immich");
   await expect(plan(former, own, { shares: {} })).rejects.toThrow("agree with --lost-export");
-  expect((await plan(former, own, { shares: {}, lostExport: true })).writes).toHaveLength(1);
+  expect((await plan(former, own, { shares: {}, lostExport: true })).writes).toHaveLength(2);
+});
+
+it("offers a directory's own backup if 'backup' was deployed after the last backup", async () => {
+  const { writes } = await plan(own, whole, { settings: whole, answers: [true] });
+  expect(writes).toEqual(["a = a", "a/immich > a/immich"]);
 });
 
 it.each([

@@ -67,6 +67,7 @@ it("replaces a ready-made volume by a directory with its backup, beside a read-o
     "immich /tank",
     "immich /tank/photos true",
     "immich cache application",
+    "shares /tank true",
   ]);
   const shared = expect.stringMatching(/^shared-/) as string;
   expect(mounts).toEqual(
@@ -144,7 +145,7 @@ it.each([
   [immich, undefined],
   [onShare, undefined],
   [{ ...onShare, skipBackup: ["/data", "/cache"] }, "/data"],
-  [{ ...immich, shared: { "/data/upload": "photos" } }, "/data/upload"],
+  [{ ...immich, shared: { "/data/upload": "photos" } }, undefined],
 ])("names the files of %j that lack the backup of their database", (app, path) => {
   const text = backupLines(settingsOf(stack([app]))).join("\n");
   expect(/database of immich has a backup, and its files in (\S+) have none/.exec(text)?.[1]).toBe(
@@ -176,7 +177,7 @@ it.each([
   ["/var/www/html/photos", ["nextcloud var-www-html application"]],
 ])("gives a Nextcloud with a share at %s the claims %j", async (path, expected) => {
   const { claims } = await objectsOf(stack([sharing("nextcloud", path)]));
-  expect(claims).toEqual(["nextcloud /tank", ...expected]);
+  expect(claims).toEqual(["nextcloud /tank", ...expected, "shares /tank true"]);
 });
 
 it.each([

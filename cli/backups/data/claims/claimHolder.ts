@@ -11,6 +11,7 @@ import { type JsonObject, mergeJson, objectAt } from "../../../../config/base/js
 import type { PersistentVolumeClaim, Pod } from "../../../../config/base/kubernetes/kinds/builtIn";
 import { sharedStorageClass } from "../../../../config/sections/sharedStorage";
 import { type JobStep, runStep } from "../../../stack/cluster/job";
+import { skipPatternsIn } from "../../../../config/model/storage/skipPatterns";
 import { volumeClassOf } from "../../../../config/model/storage/volumeClasses";
 import {
   annotationOf,
@@ -134,9 +135,14 @@ export function claimHolder(jobs: ClaimJobs, written = jobs.found.name, below = 
     const isNew = phaseOf(claim) !== "Bound" || isAfterLoss;
     const directory = annotationOf(claim, savedDirectoryMark) || ".";
     const verifies = !isNew && !isContinued;
+    const saved = (listed ?? (await list(log))).find(({ id }) => id === backup.id);
+    // What the backup leaves out is neither deleted nor saved for the undo.
+    const skips = below === "." ? skipPatternsIn(saved?.tags ?? []) : "";
+    const ofSkips = skips === "" ? {} : { SKIPS: skips };
     const variables = {
       SNAPSHOT: backup.id,
       REQUIRED: "1",
+      ...ofSkips,
       ...(below !== "." && { BELOW: below }),
     };
     const { isRoot, securityContext } = writerOf(await newestTags(log), jobs.isRestricted, false);
@@ -171,7 +177,7 @@ export function claimHolder(jobs: ClaimJobs, written = jobs.found.name, below = 
       save: () =>
         saveForUndo(app, "claim", {
           ...target,
-          variables: { TAGS: tags.join(",") },
+          variables: { TAGS: tags.join(","), ...ofSkips },
           title: `saving the current files of ${name}`,
           script: claimBackupScript,
           fix: bucketFix,

@@ -1,5 +1,6 @@
 import { searchSettings } from "../../../../components/backup/claims/search";
-import { exportsOf, savedDirectoriesOf } from "../../../../config/model/apps/shares";
+import { exportsOf } from "../../../../config/model/apps/shares";
+import { savedDirectoriesOf } from "../../../../config/model/backups/shareBackups";
 import { reportsOf, reportsPath } from "../../../../config/model/backups/reports";
 import { sharedStorageClass } from "../../../../config/sections/sharedStorage";
 import { savedClaimName } from "../../../../config/model/storage/sharedVolume";

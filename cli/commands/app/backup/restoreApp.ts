@@ -2,6 +2,7 @@ import { ApiError } from "../../../../components/kubernetes/connection";
 import { claimOfCopy } from "../../../../config/deployed/apps/copyMark";
 import { appsIn } from "../../../../config/model/apps/resolved";
 import { sharedDirectoriesOf } from "../../../../config/model/apps/shares";
+import { isInShareBackup } from "../../../../config/model/backups/shareBackups";
 import { messageOf } from "../../../../config/base/messageOf";
 import { volumeName } from "../../../../config/model/apps/names";
 import { sharesNamespace } from "../../../../config/sections/sharedStorage";
@@ -64,8 +65,8 @@ export async function otherHolders(
     const context = backupContext(invocation, settings);
     const own = await findHolders(context, args, searches);
     const app = appsIn(settings).find(({ name }) => name === args[0]);
-    const mounted = sharedDirectoriesOf(app ?? {}, settings).flatMap(({ storage }) =>
-      storage?.backup ? savedClaimName(storage) : [],
+    const mounted = sharedDirectoriesOf(app ?? {}, settings).flatMap(({ storage, directory }) =>
+      storage && isInShareBackup(settings, storage, directory) ? savedClaimName(storage) : [],
     );
     if (mounted.length === 0) return own;
     const { holders, failures } = await findHolders(context, [sharesNamespace], [foundClaims]);

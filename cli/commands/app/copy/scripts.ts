@@ -1,3 +1,5 @@
+import { marksDirectory } from "../../../../catalog/apps/foreignFiles";
+
 /* The steps of a copy, for BusyBox. They run in the root of the volume. `$1` is the target: `.`, or a directory below it.
    In a share, `$SHARE` is `-<application>`. */
 
@@ -5,7 +7,7 @@
 const staging = '.hybrid-copy"$SHARE"';
 
 const entriesOf = (directory: string): string =>
-  `find ${directory} -mindepth 1 -maxdepth 1 ! -name lost+found ! -name '.hybrid-copy*'`;
+  `find ${directory} -mindepth 1 -maxdepth 1 ! -name lost+found ! -name '.hybrid-copy*' ! -name ${marksDirectory}`;
 
 export const cleanScript = `[ ! -e ${staging} ] || { chmod -R u+rwX ${staging}; rm -rf ${staging}; }`;
 

@@ -1,5 +1,6 @@
 import { FixableError } from "../../../../config/base/fixableError";
 import { messageOf } from "../../../../config/base/messageOf";
+import { exportsOf } from "../../../../config/model/apps/shares";
 import { forEachHolder, type Task } from "../../../backups/data/each";
 import type { Log } from "../../../backups/data/holder";
 import { platform } from "../../../backups/data/platform";
@@ -33,6 +34,7 @@ import { enforce } from "../../../backups/recovery/policy";
 import { keepOptIns } from "../../../backups/recovery/sharedExport";
 import { featureNamespaces, isDeferred, type Stage } from "./stages";
 import { storesOf } from "../../../backups/recovery/stores";
+import { consentToShares } from "./shareConsent";
 import { currentBackup, type CurrentBackup } from "./storeBackup";
 import { restoreObjects } from "./tenantObjects";
 
@@ -84,7 +86,10 @@ class DataRestore {
     await acceptOtherClasses(context);
     // This run can still mend what has changed since the last one.
     await compareClaims(context, record, this.options.skipped);
-    if (!record.isDataBack || record.recovery.volumes.length > 0) await this.#restoreAll();
+    // `consentToShares` needs the objects of the applications before their pods.
+    const hasShares = record.recovery.isNewCluster && exportsOf(context.settings).length > 0;
+    if (!record.isDataBack || record.recovery.volumes.length > 0 || hasShares)
+      await this.#restoreAll();
     await record.finish(steps.flux);
     await enforce(context, record);
     await this.#start();
@@ -179,6 +184,7 @@ class DataRestore {
     await this.#compare();
     const [{ context, record }, held] = [this, this.#held];
     const back = record.recovery.waiting.filter(({ name }) => !held.includes(name));
+    await consentToShares(context, record.recovery);
     // A killed run may not have woken the controllers of these namespaces.
     for (const { name } of back.filter((waiting) => !this.#woken.has(waiting.name)))
       await this.#wake(name);

@@ -122,6 +122,7 @@ export function withUnfinished(
     ),
     databases: withWaiting(earlier.databases, next.databases),
     withoutBackup: [...new Set([...earlier.withoutBackup, ...next.withoutBackup])],
+    lostShares: [...new Set([earlier, next].flatMap(({ lostShares = [] }) => lostShares))],
     optedIn: [...new Set([...earlier.optedIn, ...next.optedIn])],
   };
 }

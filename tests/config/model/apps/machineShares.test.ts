@@ -239,7 +239,7 @@ describe("the objects", () => {
     }));
     expect(
       before?.claims.map((one) => textAt(one, "annotations", "hybrid.cluster/directory")).sort(),
-    ).toEqual([".", "immich"]);
+    ).toEqual([".", ".", "immich"]);
     expect(before?.ofGit).not.toEqual([]);
     expect([after?.claims, after?.ofGit]).toEqual([before?.claims, before?.ofGit]);
     // The API server rejects the preview of a claim with another spec.

@@ -1,0 +1,152 @@
+import { posix } from "node:path";
+import * as k8s from "@pulumi/kubernetes";
+import type * as pulumi from "@pulumi/pulumi";
+import { marksDirectory, systemFiles } from "../../catalog/apps/foreignFiles";
+import { images } from "../../catalog/images";
+import { containerSecurity } from "../../config/base/kubernetes/containerSecurity";
+import { scriptFile } from "../../config/base/kubernetes/scriptFile";
+import { isRestore } from "../../config/base/pulumi/restoreRun";
+import type { App } from "../../config/model/apps/apps";
+import { isExternal } from "../../config/model/apps/external";
+import {
+  checkContainerName,
+  emptyShareCode,
+  shareCheckLabel,
+  shareCheckName,
+} from "../../config/model/apps/shareChecks";
+import { shareName } from "../../config/model/storage/machineShares";
+import { sharedDirectoriesOf } from "../../config/model/storage/sharedDirectories";
+import { savedClaimName, sharedClaimName } from "../../config/model/storage/sharedVolume";
+import type { AnyShare } from "../../config/sections/sharedStorage";
+import { nobody } from "../backup/claims/pods";
+import { restoreMarker } from "../backup/names";
+import { environment, memory } from "./container";
+import { escapeDollars } from "./expansion";
+import { podVolume } from "./mounts";
+import { affinityOf, chosenNodes } from "./nodes";
+
+/*
+ * Keeps an application from starting on an empty share in place of a lost one. A Job leaves the application's mark on
+ * each writable share. A ConfigMap then lists these shares by their names, which outlast a disk or a server. From then
+ * on, the first step of each pod refuses a listed share that has neither that mark nor the application's files.
+ */
+
+type Container = k8s.types.input.core.v1.Container;
+
+export const checkPaths = { share: "/share", known: "/known" } as const;
+
+const script = scriptFile(__dirname, "shareCheck.sh", {
+  SHARE: checkPaths.share,
+  KNOWN: checkPaths.known,
+  MARKS: marksDirectory,
+  RESTORE_MARKER: restoreMarker,
+  IGNORED: systemFiles.map((name) => `-name '${name}'`).join(" -o "),
+  EMPTY_SHARE_CODE: emptyShareCode,
+});
+
+interface WrittenShare {
+  /** Its key in the stack file. */
+  readonly name: string;
+  readonly storage: AnyShare;
+  readonly directories: readonly string[];
+}
+
+function writtenShares(app: App): readonly WrittenShare[] {
+  const byClaim = new Map<string, WrittenShare>();
+  for (const { share = shareName({}), storage, directory } of sharedDirectoriesOf(app, app)) {
+    if (storage === undefined || storage.readOnly === true) continue;
+    const { directories = [] } = byClaim.get(savedClaimName(storage)) ?? {};
+    const all = [...directories, posix.join(directory, ".")];
+    byClaim.set(savedClaimName(storage), { name: share, storage, directories: all });
+  }
+  return [...byClaim.values()];
+}
+
+const knownVolume = podVolume("shares");
+
+function checkOf(app: App, share: WrittenShare, more: Readonly<Record<string, string>>): Container {
+  const { user = nobody } = app;
+  const claim = savedClaimName(share.storage);
+  const variables = { APP: app.name, SHARE: share.name, CLAIM: claim, ...more };
+  return {
+    name: checkContainerName(claim),
+    image: images.busybox,
+    command: ["/bin/sh", "-c", script, "sh"],
+    args: share.directories.map((directory) => escapeDollars(directory)),
+    env: environment(Object.entries(variables).map(([name, value]) => ({ name, value }))),
+    resources: memory(16, 64),
+    securityContext: {
+      ...containerSecurity({ keepsCapabilities: user === 0 }),
+      runAsUser: user,
+      runAsGroup: user,
+      runAsNonRoot: user > 0,
+    },
+    volumeMounts: [
+      { name: sharedClaimName(share.storage), mountPath: checkPaths.share },
+      { name: knownVolume, mountPath: checkPaths.known, readOnly: true },
+    ],
+  };
+}
+
+/** The first steps of a pod. They precede each container for which the kubelet would create a directory in the share. */
+export function shareSteps(app: App, variables: Readonly<Record<string, string>> = {}) {
+  const containers = writtenShares(app).map((share) => checkOf(app, share, variables));
+  const known = { name: knownVolume, configMap: { name: shareCheckName, optional: true } };
+  return { containers, volumes: containers.length > 0 ? [known] : [] };
+}
+
+function markingJob(app: App): k8s.batch.v1.JobArgs {
+  const { containers, volumes } = shareSteps(app, { ONLY_MARKS: "true" });
+  const claims = writtenShares(app).map(({ storage }) => sharedClaimName(storage));
+  const spec = {
+    affinity: affinityOf(app),
+    ...chosenNodes(app),
+    restartPolicy: "Never",
+    automountServiceAccountToken: false,
+    enableServiceLinks: false,
+    securityContext: { seccompProfile: { type: "RuntimeDefault" } },
+    containers,
+    volumes: [
+      ...claims.map((name) => ({ name, persistentVolumeClaim: { claimName: name } })),
+      ...volumes,
+    ],
+  };
+  return { metadata: { name: shareCheckName, namespace: app.name }, spec: { template: { spec } } };
+}
+
+/**
+ * Creates the Job and the ConfigMap of an application with writable shares.
+ *
+ * @param opts depends on the claims of the shares
+ * @returns what its pods wait for
+ */
+export function shareChecks(
+  name: string,
+  app: App,
+  opts: pulumi.CustomResourceOptions,
+): readonly pulumi.Resource[] {
+  const shares = writtenShares(app);
+  if (shares.length === 0 || isExternal(app)) return [];
+  const createJob = (more: pulumi.CustomResourceOptions): pulumi.Resource =>
+    new k8s.batch.v1.Job(`${name}-${shareCheckName}`, markingJob(app), {
+      ...opts,
+      ...more,
+      deleteBeforeReplace: true,
+    });
+  const createList = (more: pulumi.CustomResourceOptions): pulumi.Resource =>
+    new k8s.core.v1.ConfigMap(
+      `${name}-${shareCheckName}`,
+      {
+        metadata: {
+          name: shareCheckName,
+          namespace: app.name,
+          labels: { [shareCheckLabel]: "true" },
+        },
+        data: Object.fromEntries(shares.map((share) => [share.name, "in use"])),
+      },
+      { ...opts, ...more },
+    );
+  // A new cluster has no list, and its shares are not new.
+  const [first, second] = isRestore() ? [createList, createJob] : [createJob, createList];
+  return [second({ dependsOn: [first({})] })];
+}

@@ -1,0 +1,139 @@
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { restoreScript } from "../../components/apps/backupScripts";
+import { claimBackupScript } from "../../components/backup/claims/podScripts";
+import { expiredSnapshots } from "../../components/backup/retention";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../config/base/json";
+import { run } from "../../config/base/processes";
+import { root } from "../../config/base/root";
+import { skipPatterns } from "../../config/model/storage/skipPatterns";
+
+/*
+ * The scripts of a share's backup and restore, with restic and BusyBox. A directory in memory stands for an NFS export:
+ * after it is emptied, it has the same inode and the same claim, as a new export at the old path has.
+ */
+
+const scratch = mkdtempSync("/dev/shm/share-");
+afterAll(() => {
+  rmSync(scratch, { recursive: true });
+});
+
+const bin = `${scratch}/bin`;
+mkdirSync(bin);
+execFileSync("busybox", ["--install", "-s", bin]);
+
+function nas() {
+  const top = mkdtempSync(`${scratch}/pod-`);
+  const share = `${top}/volumes/shared-0`;
+  for (const directory of [share, `${top}/tmp`]) mkdirSync(directory, { recursive: true });
+  const env = {
+    PATH: `${bin}:${root}/.tools/restic/bin:${process.env["PATH"] ?? ""}`,
+    HOME: top,
+    RESTIC_REPOSITORY: `${top}/repository`,
+    RESTIC_REST_USERNAME: "shares",
+    RESTIC_PASSWORD: "test",
+    NAME: "shared-0",
+    SERIES: "claim",
+    TAGS: "uid=1,class=shared",
+  };
+  const shell = (script: string, variables = {}) => {
+    rmSync(`${top}/tmp`, { recursive: true });
+    mkdirSync(`${top}/tmp`);
+    const moved = script.replaceAll(/\/(tmp|volumes)\b/g, `${top}/$1`);
+    return run("busybox", ["sh", "-c", moved], { env: { ...env, ...variables } });
+  };
+  const write = (...names: readonly string[]): void => {
+    for (const name of names) {
+      mkdirSync(path.dirname(`${share}/${name}`), { recursive: true });
+      writeFileSync(`${share}/${name}`, name);
+    }
+  };
+  const snapshots = async (): Promise<readonly JsonObject[]> =>
+    objectsAt(JSON.parse((await shell("restic snapshots --no-lock --json")).stdout) as Json);
+  /** The positions of the snapshots that expire, if each is 40 days younger than the one before it. */
+  const expired = async (): Promise<readonly number[]> => {
+    const own = (await snapshots()).map((snapshot, index) => {
+      const time = new Date(Date.UTC(2030, 0, 1 + 40 * index)).toISOString();
+      return { ...snapshot, id: String(index), time, stored: time };
+    });
+    const input = JSON.stringify({ own, old: [] });
+    const lines = execFileSync("jq", ["-r", "--argjson", "days", "30", expiredSnapshots], {
+      input,
+    });
+    return (lines.toString().match(/\d+/g) ?? []).map(Number);
+  };
+  const backUp = async (variables = {}): Promise<void> => {
+    const { code, stdout, stderr } = await shell(claimBackupScript, variables);
+    expect(code === 0 ? "" : stdout + stderr).toBe("");
+  };
+  const replace = async (): Promise<void> => {
+    for (const name of readdirSync(share)) rmSync(`${share}/${name}`, { recursive: true });
+    // `stat` prints whole seconds.
+    await sleep(1_000);
+  };
+  return { share, shell, write, snapshots, expired, backUp, replace };
+}
+
+it.each([
+  ["with the marks of applications", [".hybrid-share/files"]],
+  ["that is read-only", []],
+])("keeps the last backup of an export %s after a new one has taken its path", async (_, marks) => {
+  const { write, backUp, replace, expired } = nas();
+  write(...marks, "documents/letter");
+  await backUp();
+  write("documents/later");
+  await backUp();
+  await replace();
+  write(...marks, "documents/welcome");
+  await backUp();
+  await backUp();
+  expect(await expired()).toEqual([0]);
+});
+
+it("takes no backup of an export that has only directories in place of its files", async () => {
+  const { share, write, backUp, replace, shell, snapshots } = nas();
+  write("documents/letter");
+  await backUp();
+  await replace();
+  mkdirSync(`${share}/documents`);
+  const { code, stdout } = await shell(claimBackupScript);
+  expect([code, (await snapshots()).length]).toEqual([1, 1]);
+  expect(stdout).toContain("hybrid app restore shares --volume shared-0");
+});
+
+it("backs up an emptied inbox, and keeps its last backup with files", async () => {
+  const { share, write, backUp, expired } = nas();
+  write(".hybrid-share/paperless", "inbox/scan");
+  await backUp();
+  rmSync(`${share}/inbox/scan`);
+  await backUp();
+  await backUp();
+  expect(await expired()).not.toContain(0);
+});
+
+it.each([
+  ["a directory", skipPatterns(["my $HOME [films]*"], [])],
+  ["the rest of the share", skipPatterns(["."], ["documents/tax"])],
+])("leaves out a media library in %s, and a restore does not delete it", async (_, skips) => {
+  const { share, write, backUp, shell, snapshots } = nas();
+  const [film, mark, letter] = [
+    "my $HOME [films]*/film",
+    ".hybrid-share/files",
+    "documents/tax/letter",
+  ];
+  write(film, mark, letter);
+  await backUp({ SKIPS: skips });
+  const id = textAt((await snapshots())[0], "id");
+  const { stdout: listed } = await shell(`restic ls --no-lock ${id}`);
+  expect([film, mark, letter].filter((name) => listed.includes(`/${name}\n`))).toEqual([letter]);
+  rmSync(`${share}/${letter}`);
+  write("documents/newer");
+  const restored = await shell(restoreScript, { SNAPSHOT: id, OVERWRITE: "always", SKIPS: skips });
+  expect(restored).toMatchObject({ code: 0 });
+  const left = [film, mark, letter, "documents/newer"].filter((name) =>
+    existsSync(`${share}/${name}`),
+  );
+  expect(left).toEqual([film, mark, letter]);
+});
