@@ -11,6 +11,7 @@ import {
   rejectUnfinishedRestore,
   switchToRecreate,
 } from "./deploymentHooks";
+import { dumpHook } from "../gate/dumpGuard";
 
 const hasVolumeOrDevice = (app: App): boolean =>
   Object.keys(app.volumes).length > 0 || app.extension?.devices !== undefined;
@@ -73,9 +74,10 @@ export function appDeployment(
 ): k8s.apps.v1.Deployment {
   const options = { ...opts, ...deploymentOptions(app) };
   const provider = ClusterProvider.of(opts);
-  if (provider === undefined || !hasVolumeOrDevice(app)) {
-    return new k8s.apps.v1.Deployment(name, args, options);
-  }
+  if (provider === undefined) return new k8s.apps.v1.Deployment(name, args, options);
+  const dump = dumpHook(name, app.name);
+  if (!hasVolumeOrDevice(app))
+    return new k8s.apps.v1.Deployment(name, args, { ...options, hooks: { beforeUpdate: [dump] } });
   const prepare = resourceHook(`${name}-prepare`, ({ newInputs }) =>
     provider.connect(async (api) => {
       await rejectUnfinishedRestore(api, app.name);
@@ -85,7 +87,7 @@ export function appDeployment(
     }),
   );
   // A creation adopts the Deployment if the state lacks it.
-  const hooks = { beforeCreate: [prepare], beforeUpdate: [prepare] };
+  const hooks = { beforeCreate: [prepare], beforeUpdate: [dump, prepare] };
   return new k8s.apps.v1.Deployment(name, withoutFailingDryRun(app, args), { ...options, hooks });
 }
 

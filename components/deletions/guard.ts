@@ -8,6 +8,7 @@ import { RunError } from "../../config/base/pulumi/runError";
 import { warn } from "../../config/problems/wording";
 import { replacedNode } from "../../config/base/pulumi/replaceRun";
 import { deployedResources } from "../../config/base/pulumi/stackState";
+import { dumpErrors } from "../gate/dumpGuard";
 import { providerComponents } from "../kubernetes/unregisteredObjects";
 import { stopsForMigration, unreadableStateErrors } from "../run/migration";
 import { driverRemovalErrors } from "./csiDriver";
@@ -117,6 +118,7 @@ function startGuard(monitor: Monitor): void {
         ...unreadableStateErrors(comparison.missing().map(({ urn }) => urn)),
         // A renamed component needs only its alias.
         ...(renames.length > 0 ? [] : await driverRemovalErrors(comparison.missing())),
+        ...(renames.length > 0 ? [] : await dumpErrors(comparison.missing().map(({ urn }) => urn))),
       ];
     }).then(async () => {
       if (isRefused) return;

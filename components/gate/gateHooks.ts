@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { FixableError } from "../../config/base/fixableError";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { guardNodeUpdate } from "./dumpGuard";
 import { clientCertificate, type CertificateAuthority } from "../certificates/clientCertificate";
 import { validFor } from "../certificates/validity";
 import { errorHook, report, resourceHook } from "../run/hooks";
@@ -138,7 +139,9 @@ export class GateHooks {
       address: await valueOf(address(), this.#args.settings.timeoutSeconds),
     });
     let wasReady = false;
-    const before = resourceHook(`${prefix}-before`, async ({ urn }) => {
+    const before = resourceHook(`${prefix}-before`, async (update) => {
+      const { urn } = update;
+      await guardNodeUpdate(nodeName, update);
       await this.#lock.acquire(urn, nodeName, report);
       try {
         const problem = await workerProblem(await request(urn));
@@ -164,7 +167,9 @@ export class GateHooks {
   }
 
   #before(step: string, nodeName: string, phase: GatePhase): pulumi.ResourceHook {
-    return resourceHook(`${this.#name}-${nodeName}-${step}`, async ({ urn }) => {
+    return resourceHook(`${this.#name}-${nodeName}-${step}`, async (update) => {
+      const { urn } = update;
+      if (phase === "before-change") await guardNodeUpdate(nodeName, update);
       await this.#lock.acquire(urn, nodeName, report);
       try {
         await this.#pass(nodeName, phase, urn);

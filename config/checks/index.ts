@@ -6,6 +6,7 @@ import { appConnectionTraps } from "./applications/connectionTraps";
 import { appContainers } from "./applications/containers";
 import { appExtensions } from "./applications/extensions";
 import { appHardware } from "./applications/hardware";
+import { databaseVolumes } from "./applications/databaseVolumes";
 import { appHostnames } from "./applications/hostnames";
 import { appImageTraps } from "./applications/imageTraps";
 import { appLimits } from "./applications/limits";
@@ -151,6 +152,7 @@ const inOrder: readonly Check[] = [
   appHardware,
   appVpn,
   appImageTraps,
+  databaseVolumes,
   databaseBackups,
   appVersions,
   appConnectionTraps,

@@ -9,6 +9,7 @@ export const findingNames = [
   "changed-settings-are-valid",
   "cnames-stand-alone",
   "databases-are-not-on-shares",
+  "databases-are-on-volumes",
   "devices-are-not-directories",
   "discovery-is-outside-the-cluster",
   "dns-target-is-not-a-tunnel",

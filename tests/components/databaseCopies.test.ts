@@ -57,7 +57,13 @@ const maps: AppInput = {
   templates: { "/run/secrets/db": "$(PASSWORD)" },
   containers: [side],
 };
-const mongo: AppInput = { ...common, name: "mongo", image: "mongo:8", ports: [{ port: 27017 }] };
+const mongo: AppInput = {
+  ...common,
+  name: "mongo",
+  image: "mongo:8",
+  args: ["--dbpath", "/data"],
+  ports: [{ port: 27017 }],
+};
 const dumped: AppInput = {
   ...mongo,
   secrets: { PASSWORD: generated, OTHER: generated },
@@ -229,7 +235,10 @@ describe("the preview", () => {
     ["Redis with a log", { ...redis, args: ["--appendonly", "yes"] }, "image", "'backupCopies'"],
     [
       "a side container",
-      { ...own, containers: [{ name: "mongo", image: "mongo:8" }] },
+      {
+        ...own,
+        containers: [{ name: "mongo", image: "mongo:8", mounts: { "/data/db": "/data" } }],
+      },
       "containers[0].image",
       "'backupCopies'",
     ],

@@ -53,6 +53,7 @@ const faults = {
     { ...own, name: "maps", database: { extensions: ["postgis"], locale: "en_UK.UTF-8" } },
     { ...own, name: "shop", database: { site: "home", image: "postgres:17.2" } },
     { use: "website", hostname: "www.example.org", login: "oidc" },
+    { ...own, name: "ledger", image: "postgres:17.6", ports: [5432] },
   ],
 };
 
@@ -65,6 +66,7 @@ const refused = [
   "apps[2].database.extensions[0]",
   "apps[3].database.image",
   "apps[4].login",
+  "apps[5].volumes",
   "dns.target",
   "dns.zones[0].records[0]",
   "login.people[1].groups[0]",

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { changesOnlyFirewall } from "../../cli/deploy/guard/restarts";
+import { changesOnlyFirewall } from "../../components/gate/restarts";
 import { toStrings, valueAt } from "../../config/base/values";
 import { versionChanges } from "../../cli/deploy/preview/versionChanges";
 import { type Json, objectAt, objectsAt, textAt } from "../../config/base/json";

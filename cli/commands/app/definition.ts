@@ -72,6 +72,16 @@ export const appCommands = [
     examples: ["hybrid app restart wiki"],
     load: () => import("./restart"),
   }),
+  defineCommand({
+    name: "app dump-saved",
+    summary: "confirm that you have a dump of a database that is on no volume",
+    details:
+      "A restart loses such a database, so deployments and maintenance stop before it. This command allows them to restart the current pod within an hour. It neither takes nor reads the dump.",
+    arguments: [app],
+    stack: "optional",
+    examples: ["hybrid app dump-saved db"],
+    load: () => import("./dumpSaved"),
+  }),
   appUpdateCommand,
   defineCommand({
     name: "app password",

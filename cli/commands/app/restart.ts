@@ -16,6 +16,7 @@ import { giveConsent } from "../../stack/cluster/shareConsent";
 import { printable } from "../../base/terminal/printable";
 import { NotYet } from "../../base/wait";
 import { Application } from "../../stack/cluster/application";
+import { requireDumps } from "../../stack/cluster/lostDatabases";
 import { annotationOf, isActive, nameOf } from "../../stack/cluster/objects";
 import type { Invocation } from "../../stack/command";
 import { entryName, stackEntries } from "../../stack/stackEntries";
@@ -214,6 +215,7 @@ export async function run(
     progress.say(`${name} sleeps. The next request starts a new pod.`);
     return 0;
   }
+  await requireDumps(invocation, { apps: [name] }, "the restart");
   const entry = stackEntries(directory, "apps", stack || undefined).find(
     (candidate) => entryName(candidate) === name,
   );

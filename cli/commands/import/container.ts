@@ -2,6 +2,7 @@ import { imageNameOf } from "../../../config/model/images/imageName";
 import { releaseOf } from "../../../config/model/images/tags";
 import { marked } from "../../../config/checks/input/markedValues";
 import { ownValue } from "../../../config/base/json";
+import { type LostPlace, lostPlaceIn } from "../../../config/model/backups/dataPlace";
 import { postgresRootOf } from "../../../config/model/images/databaseImages";
 import { isRecord, textOrEmpty, valueAt } from "../../../config/base/values";
 import type { Entries } from "./composeFile";
@@ -9,7 +10,7 @@ import type { AppDraft } from "./draft";
 import { argumentsOf, environmentOf } from "./environment";
 import { hiddenAddressesOf } from "./hiddenAddresses";
 import { refusesRoot } from "./roles";
-import { asList, isTrue, type Service } from "./service";
+import { asList, isTrue, type Mount, type Service } from "./service";
 import { unsetIn, withoutUnset } from "./variables";
 
 /* The keys that the main container and the other containers of an application have in common. */
@@ -148,14 +149,43 @@ export function probeOf(draft: AppDraft, service: Service, port: number | undefi
   return {};
 }
 
+/** Where a database would lose its data with these mounts. */
+export function lostPlaceWith(service: Service, mounts: readonly Mount[]): LostPlace | undefined {
+  const program = {
+    image: writtenImage(service.image),
+    command: [...service.entrypoint],
+    args: [...service.command],
+    env: Object.fromEntries(service.env),
+  };
+  return lostPlaceIn({ ...program, settings: [program, service.configurations], mounts });
+}
+
+const anonymous = (target: string): Mount => ({
+  type: "volume",
+  source: "",
+  target,
+  isReadOnly: false,
+});
+
+/** The mounts of a service, and the anonymous volumes that Docker creates for its image. */
+export function mountsInDocker(draft: AppDraft, service: Service): readonly Mount[] {
+  const declared = (draft.images.get(service.image)?.volumes ?? [])
+    .filter((target) => !service.mounts.some((own) => `${target}/`.startsWith(`${own.target}/`)))
+    .filter((target) => !/^\/(tmp|run|var\/(run|log|cache|tmp))(\/|$)/.test(target));
+  const mounts = [...service.mounts, ...declared.map(anonymous)];
+  // A database needs its volume also without the facts of its image, and below another volume.
+  const root = lostPlaceWith(service, mounts)?.root;
+  return root === undefined ? mounts : [...mounts, anonymous(root)];
+}
+
 /** The data directory of PostgreSQL, if it is the root of a volume. It refuses one that contains `lost+found`. */
-export function dataDirectoryOf({ image, mounts, env }: Service): string | undefined {
-  const roots = mounts.map(({ target }) => target);
-  return postgresRootOf(image, env.get("PGDATA"), roots);
+export function dataDirectoryOf(draft: AppDraft, service: Service): string | undefined {
+  const roots = mountsInDocker(draft, service).map(({ target }) => target);
+  return postgresRootOf(service.image, service.env.get("PGDATA"), roots);
 }
 
 export function programOf(draft: AppDraft, service: Service): Entries {
-  const directory = dataDirectoryOf(service);
+  const directory = dataDirectoryOf(draft, service);
   return {
     image: entryImage(draft, service),
     command: argumentsOf(draft, service, service.entrypoint),

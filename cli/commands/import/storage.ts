@@ -3,7 +3,7 @@ import path from "node:path";
 import { marked } from "../../../config/checks/input/markedValues";
 import { valueAt } from "../../../config/base/values";
 import { shellWord } from "../../base/terminal/shell";
-import { dataDirectoryOf } from "./container";
+import { dataDirectoryOf, lostPlaceWith, mountsInDocker } from "./container";
 import { variablesOfSecretFile } from "./databaseLogin";
 import { otherDevice } from "./devices";
 import type { AppDraft } from "./draft";
@@ -78,15 +78,12 @@ export function storageOf(draft: AppDraft): StorageKeys {
       );
     };
 
-    // Docker creates a volume for each that the image declares.
-    const declared = (draft.images.get(service.image)?.volumes ?? [])
-      .filter(
-        (target) =>
-          !service.mounts.some((ownMount) => `${target}/`.startsWith(`${ownMount.target}/`)),
-      )
-      .filter((target) => !/^\/(tmp|run|var\/(run|log|cache|tmp))(\/|$)/.test(target))
-      .map((target) => ({ type: "volume", source: "", target, isReadOnly: false }));
-    for (const candidate of [...service.mounts, ...declared]) {
+    const candidates = mountsInDocker(draft, service);
+    if (lostPlaceWith(service, candidates)) {
+      const step = "Add its data directory to 'volumes' or 'scratch', or the preview refuses it";
+      draft.note(service, "volumes", `this database has none. ${step}`);
+    }
+    for (const candidate of candidates) {
       if (outerOf(service, candidate) !== undefined) continue;
       const { type, source, target } = candidate;
       const isWritten = programs.some(({ mounts }) =>
@@ -118,7 +115,7 @@ export function storageOf(draft: AppDraft): StorageKeys {
         mount(source, target, (at) => {
           storage.volumes[at] = volumeGiB;
           if (!exists || compose.sources.fewFilesIn(local(source))?.length === 0) return;
-          const command = `hybrid app copy ${pod.name} ${shellWord(local(source))} --volume ${at}${target === dataDirectoryOf(service) ? "/pgdata" : ""}`;
+          const command = `hybrid app copy ${pod.name} ${shellWord(local(source))} --volume ${at}${target === dataDirectoryOf(draft, service) ? "/pgdata" : ""}`;
           draft.note(service, "volumes", `${at} starts empty. Copy its files with: ${command}`);
         });
         const options = valueAt(compose.content, "volumes", source, "driver_opts");

@@ -20,6 +20,7 @@ import { type NodeContext, openNodes } from "../../deploy/nodes/context";
 import { rebootNodes, risksOf } from "../../deploy/nodes/preparation";
 import { compareAttachments, sitesWithDisks } from "../../health/doctor/attachments";
 import { attachmentsPath, nameOf, storageClassOf } from "../../stack/cluster/objects";
+import { databaseRisks } from "../../stack/cluster/lostDatabases";
 import { extended, type StackContext } from "../../stack/context";
 import { deployedClaims } from "../../stack/state/resources";
 import {
@@ -194,6 +195,7 @@ async function confirmCordon(context: NodeContext, site: Site, yes: boolean): Pr
   const cordoned = await nodesAt(context, site);
   progress.say(`Until the disks are detached, no new pod starts on ${cordoned.join(", ")}.`);
   for (const risk of await risksOf(settings, cluster, { cordoned })) progress.say(risk);
+  for (const risk of await databaseRisks(context, { nodes: cordoned })) progress.say(risk);
   await terminal.requireConsent("Restart the pods of these claims, and attach their disks again?", {
     yes,
     otherwise: "these attachments still differ",

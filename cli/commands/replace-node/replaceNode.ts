@@ -16,6 +16,7 @@ import { createRecord, deleteRecord, recordedIdentity } from "../../deploy/nodes
 import { backUpState } from "../../deploy/nodes/stateBackup";
 import { requireTalosctl } from "../../deploy/nodes/talosctlVersion";
 import type { DeployedNode } from "../../stack/cluster/fromState";
+import { databaseRisks, requireDumps } from "../../stack/cluster/lostDatabases";
 import { extended } from "../../stack/context";
 import { namedVersions } from "../../stack/state/clusterVersions";
 import { migrateState } from "../../stack/state/migrateState";
@@ -93,12 +94,14 @@ async function confirmedPlan(
 ): Promise<ReplacementPlan> {
   const shown = await checkedPlan(context, node, options);
   const text = describePlan(shown);
+  const restarts = { nodes: [node.name] };
+  if (shown.responds) await requireDumps(context, restarts, "the replacement");
   await preview(context, node, true);
   // A drain moves each primary, or fails.
   const risks = shown.responds
     ? gpuRisksOf(context.settings, [node.name])
     : await risksOf(context.settings, context.cluster, { rebooted: [node.name] });
-  context.progress.say([text, ...risks].join("\n"));
+  context.progress.say([text, ...risks, ...(await databaseRisks(context, restarts))].join("\n"));
   if (!options.yes && !(await context.terminal.confirm(`Replace ${node.name}?`))) {
     throw new Error(`Not confirmed. Without a question: ${context.command} --yes`);
   }

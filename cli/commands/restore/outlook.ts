@@ -3,6 +3,7 @@ import type { Hold } from "../../backups/loss/record";
 import { nodesAt } from "../../deploy/nodes/attachments";
 import { gpuRisksOf, risksOf } from "../../deploy/nodes/preparation";
 import { compareAttachments, sitesWithDisks } from "../../health/doctor/attachments";
+import { databaseRisks } from "../../stack/cluster/lostDatabases";
 import { refuseRestore, type RestoreRun } from "./context";
 import { diskHolds, holdText } from "./holds";
 import { indispensableNodes, registeredNodes, type SilentNode } from "./silentNodes";
@@ -77,7 +78,7 @@ export async function outlookOf(
     .filter(({ name, role }) => role === "worker" && !staying.includes(name))
     .map(({ name }) => name);
   const risks = hasCluster
-    ? await risksIn(survivors, journal, rebooted)
+    ? [...(await risksIn(survivors, journal, rebooted)), ...(await databaseRisks(context))]
     : gpuRisksOf(run.settings, rebooted);
   return {
     silent: certain,

@@ -3,7 +3,7 @@ import type { Json } from "../../../config/base/json";
 import { patchesOf } from "../../../config/deployed/state/nodes";
 import { deployedVersions } from "../../../config/deployed/state/versions";
 import { clusterMtu } from "../../../config/model/network/mtuChain";
-import { needsReboot } from "../../deploy/guard/restarts";
+import { needsReboot } from "../../../components/gate/restarts";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { configurationUrn, healthProblems } from "../../deploy/nodes/health";
 import { machineOf } from "../../deploy/nodes/machine";

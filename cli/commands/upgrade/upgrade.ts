@@ -10,6 +10,7 @@ import { backUpState } from "../../deploy/nodes/stateBackup";
 import { requireTalosctl } from "../../deploy/nodes/talosctlVersion";
 import type { Journal } from "../../deploy/nodes/upgradeJournal";
 import { type UpgradeStep, stepsTo, type UpgradeTarget } from "../../deploy/nodes/upgradeSteps";
+import { requireDumps } from "../../stack/cluster/lostDatabases";
 import { namedVersions } from "../../stack/state/clusterVersions";
 import { migrateState } from "../../stack/state/migrateState";
 import { describeTarget, earlierRunRefusals, changedSchematicRefusals } from "./earlierRun";
@@ -144,6 +145,7 @@ export async function upgrade(
   refuseUpgrade(refusals);
   const upgraded = steps.filter(({ part }) => part === "talos").map(({ node }) => node);
   for (const risk of gpuRisksOf(settings, [...upgraded, ...rebootedLast])) terminal.print(risk);
+  await requireDumps(context, { nodes: [...upgraded, ...rebootedLast] }, "the upgrade");
 
   if (!options.yes && !(await terminal.confirm(`Upgrade ${stack} to ${goal}?`))) {
     throw new Error(

@@ -1,8 +1,26 @@
+import { restartsBy } from "../../../components/gate/restarts";
 import { isMachineResource, resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { bootstrapType } from "../../stack/state/resources";
 import type { Outage } from "./outages";
 import { isReplacedOrDeleted, latestState, type Plan, type PlannedResource } from "./plan";
-import { restartCause, staysOff } from "./restarts";
+
+/** The change that restarts a machine, or may restart it; undefined if there is none. */
+function restartCause(resource: PlannedResource): string | undefined {
+  if (resource.action !== "update") return undefined;
+  const { changed } = resource;
+  if (changed.length === 0) return "a change that the engine does not name";
+  const causes = restartsBy(
+    resource.type,
+    resource.after?.inputs,
+    changed,
+    resource.before?.inputs,
+  );
+  return causes.length === 0 ? undefined : `a change of ${causes.join(", ")}`;
+}
+
+/** Whether the plan stops a VM and does not start it again. */
+const staysOff = ({ type, after }: PlannedResource): boolean =>
+  type === resourceType.homeVm && after?.inputs["started"] === false;
 
 /** A control plane with its server or VM and the resource that applies its machine config. */
 export interface ControlPlane {

@@ -10,7 +10,7 @@ import { type IsAfter, largestOverlap, type Outage } from "./outages";
 import { isReplacedOrDeleted, isRetained, type Plan, type PlannedResource } from "./plan";
 import { priceLoss } from "./prices";
 import { isVolume, protectedLoss, volumeLoss } from "./protectedTypes";
-import { proxmoxDevices } from "./restarts";
+import { proxmoxDevices } from "../../../components/gate/restarts";
 import { stepOrder } from "./stepOrder";
 
 /** The rules that an override can name, the most severe first. */

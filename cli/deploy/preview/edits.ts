@@ -14,7 +14,7 @@ import { sharedStorageClass } from "../../../config/sections/sharedStorage";
 import { toStrings } from "../../../config/base/values";
 import { groupBy } from "../../base/groupBy";
 import { table } from "../../base/terminal/table";
-import { needsReboot, restartsBy } from "../guard/restarts";
+import { needsReboot, restartsBy } from "../../../components/gate/restarts";
 import {
   type KeyEdit,
   ownersGroup,

@@ -27,6 +27,7 @@ import { validateMachineConfigs } from "../render/machineConfigs";
 import { checkCharts } from "./charts";
 import { checkRequirements, findingLines } from "./checks";
 import { canAsk, type UpContext } from "./context";
+import { requireDumpsFor } from "./dumps";
 import { earlierData, refuseEarlierBackups, refuseUnreadableBuckets } from "./earlierBackups";
 import { featureNotes } from "./featureNotes";
 import { guardPlan } from "./guard";
@@ -201,6 +202,7 @@ export async function prepare(
   interruption.throwIfAborted();
   progress.say(["", shown, "", ...doctorLines, ...outputs, guard.text, ""].join("\n"));
   if (guard.isRefused) throw new Error("The plan guard refused the plan. Nothing was deployed.");
+  await requireDumpsFor(context, plan);
   await requireRoomForClaims(context, plan);
   if (!skipped.includes("charts")) {
     for (const warning of await checkCharts(context, plan)) progress.say(warning);

@@ -11,8 +11,8 @@ import {
   engineOf,
   hasBackup,
   hasOtherUser,
-  optionsOf,
 } from "../../model/backups/databaseServers";
+import { optionsOf } from "../../model/backups/dataPlace";
 import { seemsToUseSqlite, sqlitePatterns } from "../../model/images/sqliteUsers";
 
 type Finding = readonly [key: string, cause: string, edit: string];

@@ -1,5 +1,4 @@
-import { type DataPlace, dataPlaceOf, lostPlaceOf } from "../../model/backups/databaseServers";
-import { fixOf } from "../../problems/fix";
+import { dataPlaceOf } from "../../model/backups/databaseServers";
 import { type AppContainer, containersOf, isSetupStep } from "../../model/apps/containers";
 import { mountsOf } from "../../model/apps/paths";
 import type { App } from "../../model/apps/apps";
@@ -7,7 +6,6 @@ import { postgresRootOf } from "../../model/images/databaseImages";
 import {
   isMinecraft,
   isOutboundVpn,
-  isPostgres,
   isRedis,
   isVpnClient,
   startsWithS6,
@@ -34,31 +32,6 @@ const postgresOnVolumeRoot: Trap = (container, app) => {
     `unless it already has its database there, use 'database: postgres' in the application that needs it, or add 'PGDATA: ${directory}/pgdata' to 'env',`,
   ];
 };
-
-/** It changes the path of no volume, because the plan guard refuses to delete a claim. */
-function editForData(container: AppContainer, app: App, { root }: DataPlace): string {
-  const own = mountsOf(app, container).find(
-    ({ target, source }) =>
-      source?.key === "volumes" && /^\/(var\/lib\/postgresql|home\/postgres)/.test(target),
-  )?.target;
-  const variable = `set 'PGDATA: ${own ?? root}/pgdata' in '${keyIn(container, "env")}'`;
-  if (isPostgres(container) && own !== undefined) return variable;
-  return [
-    `add '${root}: <GiB>' to 'volumes'`,
-    ...(container.mounts ? [`mount it in '${keyIn(container, "mounts")}'`] : []),
-    ...(isPostgres(container) ? [variable] : []),
-  ].join(", and ");
-}
-
-/** The edit restarts the server, so the fix starts with a dump. */
-function dataOutsideVolume(path: string, container: AppContainer, app: App): readonly Problem[] {
-  const place = lostPlaceOf(app, container);
-  if (place === undefined) return [];
-  const message = `expected the database of '${app.name}' on a volume, got ${place.directory}, which is empty in each new container and has no backup`;
-  const text = `if it is deployed, save a dump now, because its next restart loses the data (docs/applications/volume-databases.md#a-database-outside-its-volume). Then ${editForData(container, app, place)} at hybrid:${path}, deploy, and load the dump`;
-  const key = container.mounts ? keyIn(container, "mounts") : "volumes";
-  return [{ path: `${path}.${key}`, message, ...fixOf({ kind: "text", text }), isWarning: true }];
-}
 
 const cacheOnVolumeOfApp: Trap = (container, app) => {
   const { role, mounts, name } = container;
@@ -181,15 +154,12 @@ const traps = [
 /** Warns of settings with which a known kind of image does not work. */
 export const appImageTraps: Check = (settings) =>
   completeAppsOf(settings).flatMap(({ path, app }) =>
-    containersOf(app).flatMap((container) => [
-      ...dataOutsideVolume(path, container, app),
-      ...(isSetupStep(container) ? [commandWithDash] : traps).flatMap(
-        (trap): readonly Problem[] => {
-          const found = trap(container, app);
-          if (found === undefined) return [];
-          const [key, message, edit] = found;
-          return [appWarning(path, keyIn(container, key), message, edit)];
-        },
-      ),
-    ]),
+    containersOf(app).flatMap((container) =>
+      (isSetupStep(container) ? [commandWithDash] : traps).flatMap((trap): readonly Problem[] => {
+        const found = trap(container, app);
+        if (found === undefined) return [];
+        const [key, message, edit] = found;
+        return [appWarning(path, keyIn(container, key), message, edit)];
+      }),
+    ),
   );

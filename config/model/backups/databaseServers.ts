@@ -1,10 +1,20 @@
-import { isWithin } from "../../../catalog/apps/foreignFiles";
 import { type AppContainer, containersOf, isSetupStep } from "../apps/containers";
-import { type ChosenMount, mountsOf } from "../apps/paths";
+import { type ChosenMount, isFileKey, mountsOf } from "../apps/paths";
 import { portsOf } from "../apps/ports";
 import type { App } from "../apps/apps";
 import { variablesOf } from "../apps/variables";
-import { databasePorts, layoutOf, officialFamilyOf } from "../images/databaseImages";
+import { databasePorts, officialFamilyOf } from "../images/databaseImages";
+import {
+  type DataPlace,
+  dataPlaceIn,
+  type LostPlace,
+  lostPlaceIn,
+  mountAbove,
+  optionsOf,
+  type ServerContainer,
+  startsServer,
+  statedDirectoryOf,
+} from "./dataPlace";
 
 /* The database servers in the containers of an application, of whose data directories a backup takes a copy. */
 
@@ -13,18 +23,10 @@ const logins = {
   mysql: /^(FILE__)?(MARIADB|MYSQL)_(USER|(ALLOW_EMPTY_)?(ROOT_)?PASSWORD)(_FILE)?$/,
 } as const;
 
-/** `PGDATA=/data` or `--datadir /data`. It captures the directory without a last slash. */
-const directoryOption = /(?:\bPGDATA=|--(?:datadir|dbpath)[= ])(\/[\w./-]*\w)(?=\/?( |$))/;
-
-/** Any setting that can move the data directory. In JSON, `"-D` is the start of an argument. */
-const directorySetting = /\bPGDATA\b|datadir|DATADIR|data_directory|db[pP]ath|"-D/;
-
 /** `PGPORT=5433`, `--port 5433` or `-p5433`. It captures the port. */
 const portOption =
   /(?:^| )(?:CLI_OPTS=)?(?:PGPORT=|MYSQL_TCP_PORT=|(?:--)?port=|--port |-[pP] ?)(\d+)\b/;
 
-const serverProgram = /(^|\/)(postgres|mysqld|mariadbd|mongod)$/;
-const temporaryDirectory = /^\/(tmp|dev\/shm)(\/|$)/;
 const usualDataDirectory = /^\/(var\/lib\/(mysql|postgresql)|bitnami)/;
 
 export type DatabaseEngine = keyof typeof logins;
@@ -45,76 +47,33 @@ export interface DatabaseServer {
 export const engineOf = ({ image }: Pick<AppContainer, "image">): DatabaseEngine | undefined =>
   (["postgres", "mysql"] as const).find((engine) => engine === officialFamilyOf(image));
 
-/** The command line and the variables of a container, as one text. */
-export const optionsOf = ({ command = [], args = [], env = {} }: AppContainer): string =>
-  [...command, ...args, ...Object.entries(env).map((pair) => pair.join("="))].join(" ");
-
 export const hasBackup = (app: App, { source }: ChosenMount): boolean =>
   source?.key === "volumes" && app.skipBackup?.includes(source.path) !== true;
 
-const statedDirectoryOf = (container: AppContainer): string | undefined =>
-  directoryOption.exec(optionsOf(container))?.[1];
-
-/** The innermost mount that contains a path. */
-const mountAbove = (mounts: readonly ChosenMount[], path: string): ChosenMount | undefined =>
-  mounts
-    .filter(({ target }) => isWithin(path, target))
-    .toSorted((left, right) => right.target.length - left.target.length)[0];
-
-/** With another program, the container may be a client. */
-function startsServer(container: AppContainer): boolean {
-  if (isSetupStep(container)) return false;
-  const { command = [], args = [] } = container;
-  const program = [...command, ...args].find((word) => !word.endsWith("docker-entrypoint.sh"));
-  // Without a program before the options, the entry point starts the server.
-  if (program === undefined || program.startsWith("-")) return true;
-  return serverProgram.test(program);
-}
-
-/** Whether an option, a variable or a file may name another data directory than that of the image. */
-function mayMoveData(app: App, container: AppContainer): boolean {
-  const inherited = container.inheritEnv ? [app.env, app.secrets] : [];
-  return directorySetting.test(JSON.stringify([container, inherited, app.files, app.templates]));
-}
-
-function dataDirectoryOf(app: App, container: AppContainer): string | undefined {
-  const stated = statedDirectoryOf(container);
-  if (stated !== undefined) return stated;
-  return mayMoveData(app, container) ? undefined : layoutOf(container.image)?.directory;
-}
-
-export interface DataPlace {
-  readonly directory: string;
-  /** The path that a volume for it has. */
-  readonly root: string;
-  /** Undefined if a new container starts without the data. */
-  readonly mount: ChosenMount | undefined;
-}
+/** A container of an entry, as the judge of data directories reads it. */
+const serverOf = (app: App, container: AppContainer): ServerContainer<ChosenMount> => ({
+  ...container,
+  settings: [
+    container,
+    container.inheritEnv ? [app.env, app.secrets] : [],
+    app.files,
+    app.templates,
+  ],
+  mounts: mountsOf(app, container).filter(({ source }) => !source || !isFileKey(source.key)),
+});
 
 /** Where a database server keeps its data. Undefined unless its image or its options prove that. */
-export function dataPlaceOf(app: App, container: AppContainer): DataPlace | undefined {
-  const layout = layoutOf(container.image);
-  const isDatabaseImage = layout !== undefined || engineOf(container) !== undefined;
-  if (!isDatabaseImage || !startsServer(container)) return undefined;
-  const directory = dataDirectoryOf(app, container);
-  if (directory === undefined) return undefined;
+export const dataPlaceOf = (
+  app: App,
+  container: AppContainer,
+): DataPlace<ChosenMount> | undefined =>
+  isSetupStep(container) ? undefined : dataPlaceIn(serverOf(app, container));
 
-  const mount = mountAbove(mountsOf(app, container), directory);
-  const imageVolume = layout?.volume;
-  if (!imageVolume || !isWithin(directory, imageVolume))
-    return { directory, root: directory, mount };
-  // The `VOLUME` of the image hides a mount above it.
-  const isMountVisible = mount !== undefined && isWithin(mount.target, imageVolume);
-  return { directory, root: imageVolume, mount: isMountVisible ? mount : undefined };
-}
-
-/** The place of data that a restart loses, although the application has volumes. Data in /tmp is meant to be lost. */
-export function lostPlaceOf(app: App, container: AppContainer): DataPlace | undefined {
-  const place = dataPlaceOf(app, container);
-  if (place === undefined || place.mount !== undefined) return undefined;
-  const hasVolumes = Object.keys({ ...app.volumes, ...app.shared }).length > 0;
-  return hasVolumes && !temporaryDirectory.test(place.directory) ? place : undefined;
-}
+/** The place of data that a restart loses. The database of a job is not meant to outlast its run. */
+export const lostPlaceOf = (app: App, container: AppContainer): LostPlace | undefined =>
+  isSetupStep(container) || app.schedule !== undefined
+    ? undefined
+    : lostPlaceIn(serverOf(app, container));
 
 /** Not for a client beside a server, and not for data that the owner keeps out of the backup. */
 function needsData(app: App, container: AppContainer): boolean {

@@ -92,7 +92,7 @@ function appData(app: App, settings: Settings): readonly DataEntry[] {
       })),
     ...containersOf(app)
       .flatMap((container) => lostPlaceOf(app, container) ?? [])
-      .map(({ directory }) => ({
+      .map(({ directory = "data directory" }) => ({
         ...own,
         name: `${directory} of ${name}`,
         backup: notSaved("a database outside its volume"),

@@ -13,6 +13,7 @@ import { statusScreen } from "../../../cli/health/status/screen";
 import type { Administrator } from "../../../cli/stack/cluster/openAdministrator";
 import { extended } from "../../../cli/stack/context";
 import { deploymentSpec } from "../../../components/apps/pod";
+import { offeredExemption } from "../../../config/problems/exemption";
 import { appsIn } from "../../../config/model/apps/resolved";
 import { ciliumPolicy } from "../../../config/base/kubernetes/ciliumPolicy";
 import type { JsonObject } from "../../../config/base/json";
@@ -463,7 +464,10 @@ describe("hybrid up", () => {
       former: Readonly<Record<string, string>> = { blog: "me/blog:1" },
       more: readonly object[] = [],
     ) {
-      const next = stackWith({ backup: bucket, apps });
+      const exemptions = ["application 'db'", "application 'blog', container 'sql'"].map(
+        (subject) => offeredExemption("databases-are-on-volumes", subject),
+      );
+      const next = stackWith({ backup: bucket, apps, policy: { exemptions } });
       const resources = appsIn(next).map((app) => {
         const metadata = { name: app.name, namespace: app.name };
         const [before, after] = [former[app.name] ?? app.image, app.image].map((image) => ({

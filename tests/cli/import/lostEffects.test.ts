@@ -138,3 +138,23 @@ it("names the lost superuser, and keeps PostgreSQL with the offered option", asy
     { ports: [{ port: 5432 }], env: { PGDATA: "/var/lib/postgresql/data/pgdata" } },
   ]);
 });
+
+describe("a database without a volume at its data directory", () => {
+  const data = "/var/lib/postgresql/data";
+
+  it.each<[string, object]>([
+    ["image: postgres:17.6", { volumes: { [data]: 10 }, env: { PGDATA: `${data}/pgdata` } }],
+    [
+      "image: postgres:17.6, volumes: [db:/var/lib/postgresql]",
+      { volumes: { "/var/lib/postgresql": 10, [data]: 10 }, env: { PGDATA: `${data}/pgdata` } },
+    ],
+    ["image: mariadb:11.8", { volumes: { "/var/lib/mysql": 10 } }],
+    ["image: mongo:8.0, volumes: [db:/data]", { volumes: { "/data": 10, "/data/db": 10 } }],
+    ["image: mariadb:11.8, tmpfs: /var/lib/mysql", { scratch: ["/var/lib/mysql"] }],
+  ])("{%s} gets an entry that the preview accepts", async (service, keys) => {
+    const files = { "compose.yaml": `services: { db: { ${service} } }` };
+    const result = await imported(files, { "keep-postgres": true });
+    expect(result.apps).toMatchObject([keys]);
+    expect(problemsOf(result).filter((text) => /on a volume|lost\+found/.test(text))).toEqual([]);
+  });
+});

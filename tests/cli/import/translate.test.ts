@@ -47,9 +47,14 @@ const service = async (keys: string, more: Readonly<Record<string, string>> = {}
   imported({ "compose.yaml": `services:\n  web: { image: "me/web:1", ${keys} }\n`, ...more });
 
 describe("a project with a database, a cache, a worker and a second service", () => {
-  it("gives entries that the stack file accepts, and prints no password", async () => {
+  it("gives entries that lack only what the owner must decide, and prints no password", async () => {
     const result = await imported(files, { domain });
-    expect(problemsOf(result)).toEqual(["apps[0].ports[0].publish", "apps[0].ports[1].publish"]);
+    expect(problemsOf(result)).toEqual([
+      "apps[0].ports[0].publish",
+      "apps[0].ports[1].publish",
+      expect.stringContaining("the database of 'shop-search' on a volume"),
+    ]);
+    expect(result.text).toContain("this database has none");
     expect(result.text).not.toContain("hunter");
     expect(result.text).toContain("hybrid secret set apps:shopSmtpPassword");
     const DATABASE_URL =

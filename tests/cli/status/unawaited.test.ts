@@ -80,7 +80,13 @@ const withOptions = stackFile(
         secrets: { KEY: { vault: "key" } },
       },
       { name: "off", image: "example.org/off:1", site: "home", stopped: true },
-      { name: "db", image: "mariadb:11.8", site: "home", user: 999, volumes: { "/db": 1 } },
+      {
+        name: "db",
+        image: "mariadb:11.8",
+        site: "home",
+        user: 999,
+        volumes: { "/var/lib/mysql": 1 },
+      },
       ...entries
         .filter(([use]) => ["registry", "bazarr", "nut"].includes(use))
         .map(([use, entry]) => safe(use, entry, false)),

@@ -29,7 +29,7 @@ const database = {
   image: "mariadb:11.8",
   site: "home",
   user: 999,
-  volumes: { "/db": 1 },
+  volumes: { "/var/lib/mysql": 1 },
 };
 
 const readyMade = (services: Sections): string => {

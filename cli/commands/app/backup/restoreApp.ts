@@ -21,6 +21,7 @@ import { refuseSeveral } from "../../../base/command/exitCodes";
 import { shellWord } from "../../../base/terminal/shell";
 import type { Terminal } from "../../../base/terminal/terminal";
 import { Application } from "../../../stack/cluster/application";
+import { databaseRisks } from "../../../stack/cluster/lostDatabases";
 import type { Invocation } from "../../../stack/command";
 import { extended } from "../../../stack/context";
 import { selectStack } from "../../../stack/selectStack";
@@ -168,6 +169,7 @@ async function restore(
   const holders = restorable(name, { holders: [...own, ...others.holders], failures }, needsAll);
   for (const cause of needsNoOthers ? [] : failures)
     log(`warning: a database or a bucket of ${name} may be left out: ${cause}`);
+  for (const line of await databaseRisks(invocation, { apps: [name] })) log(line);
   const choice = await choose(
     holders,
     { at, all, only, volume },

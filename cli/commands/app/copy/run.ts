@@ -1,5 +1,6 @@
 import { formatValue } from "../../../../config/problems/problem";
 import { refuseSeveral, UsageError } from "../../../base/command/exitCodes";
+import { requireDumps } from "../../../stack/cluster/lostDatabases";
 import type { Invocation } from "../../../stack/command";
 import { type DeployedApp, findApp, hasStoppedEntry } from "../deployedApp";
 import { dumpOf, loadDump } from "./database";
@@ -43,6 +44,8 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
   const work = workOf(invocation);
   const app = await findApp(invocation);
   await app.cluster.announce();
+  if (!invocation.options.database)
+    await requireDumps(invocation, { apps: [app.name] }, "the copy");
   await work(app);
   if (hasStoppedEntry(app))
     invocation.progress.say("After the last copy, remove 'stopped: true', and run 'hybrid up'.");

@@ -8,6 +8,7 @@ const db = {
   site: "home",
   port: 8080,
   ports: [3306],
+  scratch: ["/var/lib/mysql"],
   secrets: {
     MARIADB_ROOT_PASSWORD: { generate: 32 },
     MARIADB_PASSWORD: { generate: 32 },
@@ -110,7 +111,7 @@ const generated = { secrets: { DB_PASSWORD: { generate: 32 } } };
 it.each<Case>([
   [postgres, /lost\+found.*PGDATA: \/var\/lib\/postgresql\/data\/pgdata/, { env: { PGDATA: "/var/lib/postgresql/data/pgdata" } }],
   [{ calls, ...generated }, /{app: db, secret: MARIADB_PASSWORD}/, { secrets: { DB_PASSWORD: { app: "db", secret: "MARIADB_PASSWORD" } } }],
-  [{ ...generated, ...one(inner) }, /MARIADB_PASSWORD: \$\(DB_PASSWORD\)/, one({ ...inner, secrets: {}, env: { MARIADB_PASSWORD: "$(DB_PASSWORD)" } })],
+  [{ ...generated, scratch: ["/var/lib/mysql"], ...one(inner) }, /MARIADB_PASSWORD: \$\(DB_PASSWORD\)/, one({ ...inner, secrets: {}, env: { MARIADB_PASSWORD: "$(DB_PASSWORD)" } })],
   [{ env: { DB_HOST: "db" } }, /use db.db, and add db to 'calls'/, { calls, env: { DB_HOST: "db.db" } }],
   [{ calls, env: { DSN: "mysql://a:$(B)@db:3306/db", NAME: "db" } }, /^env.DSN: .*use db.db at/, { env: { DSN: "mysql://a:$(B)@db.db:3306/db" } }],
   [{ env: { URL: "http://db.db/a" } }, /network policy blocks db.db/, { calls }],

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
-import { imageIn } from "../../../components/talos/versions";
-import type { Json } from "../../../config/base/json";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { valueAt } from "../../../config/base/values";
-import { minorDistance, tagOf } from "../../../config/base/versions";
-import type { PlannedResource } from "./plan";
+import { imageIn } from "../talos/versions";
+import type { Json, JsonObject } from "../../config/base/json";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { valueAt } from "../../config/base/values";
+import { minorDistance, tagOf } from "../../config/base/versions";
+import { patchesOf } from "../../config/deployed/state/nodes";
 
 /** Inputs that change without a restart. Inputs that are not listed count as a restart. */
 const hetznerNoRestart = [
@@ -130,20 +130,12 @@ export function changesOnlyFirewall(...inputs: readonly [unknown, unknown]): boo
   );
 }
 
-/** The change that restarts a machine, or may restart it; undefined if there is none. */
-export function restartCause(resource: PlannedResource): string | undefined {
-  if (resource.action !== "update") return undefined;
-  const { changed } = resource;
-  if (changed.length === 0) return "a change that the engine does not name";
-  const causes = restartsBy(
-    resource.type,
-    resource.after?.inputs,
-    changed,
-    resource.before?.inputs,
+/** Whether an update of a node's machine or machine config ends the containers of the node. */
+export function stopsNode(type: string, old: JsonObject, next: JsonObject): boolean {
+  if (type === resourceType.configurationApply) return needsReboot(patchesOf(old), patchesOf(next));
+  if (type !== resourceType.server && type !== resourceType.homeVm) return false;
+  const changed = Object.keys({ ...old, ...next }).filter(
+    (key) => !key.startsWith("__") && !isDeepStrictEqual(old[key], next[key]),
   );
-  return causes.length === 0 ? undefined : `a change of ${causes.join(", ")}`;
+  return restartsBy(type, next, changed, old).length > 0;
 }
-
-/** Whether the plan stops a VM and does not start it again. */
-export const staysOff = ({ type, after }: PlannedResource): boolean =>
-  type === resourceType.homeVm && after?.inputs["started"] === false;

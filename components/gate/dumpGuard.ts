@@ -1,0 +1,119 @@
+import * as pulumi from "@pulumi/pulumi";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/json";
+import type { Deployment } from "../../config/base/kubernetes/kinds/builtIn";
+import { messageOf } from "../../config/base/messageOf";
+import { isRepair } from "../../config/base/pulumi/repairRun";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { mayConnectTo } from "../../config/base/pulumi/simulatedRun";
+import { deployedResources } from "../../config/base/pulumi/stackState";
+import { nameOfUrn, typeOfUrn, typesOfUrn } from "../../config/base/pulumi/urn";
+import {
+  appDeploymentType,
+  endsPods,
+  isAmong,
+  lossLines,
+  lostDatabasesIn,
+  requireConfirmedDumps,
+  type Restarts,
+  type RunningDatabase,
+  runningDatabasesIn,
+} from "../../config/deployed/apps/lostDatabases";
+import { Connection } from "../kubernetes/connection";
+import { findObject } from "../kubernetes/lostRequests";
+import { stopsNode } from "./restarts";
+import { report, resourceHook } from "../run/hooks";
+
+/*
+ * Stops an update before it ends the pod of a database that is on no volume, unless the owner has confirmed a dump.
+ * Only a state with such a database asks the cluster. A preview never stops, because a dump should be recent.
+ */
+
+const configMapType = `${resourceType.app}$kubernetes:core/v1:ConfigMap`;
+const providerType = `${resourceType.hybridCluster}$${resourceType.kubernetesProvider}`;
+
+const outputsIn = (state: JsonObject, type: string): readonly JsonObject[] =>
+  Object.keys(state)
+    .filter((urn) => typesOfUrn(urn).endsWith(type))
+    .map((urn) => objectAt(state[urn], "outputs"));
+
+const namespaceOf = (object: JsonObject): string => textAt(object, "metadata", "namespace");
+
+/** As they were before this run. */
+const configMapsOf = (state: JsonObject, app: string): readonly JsonObject[] =>
+  outputsIn(state, configMapType).filter((configMap) => namespaceOf(configMap) === app);
+
+const appsAtRisk = (state: JsonObject): readonly string[] =>
+  outputsIn(state, appDeploymentType).flatMap((deployment) => {
+    const app = namespaceOf(deployment);
+    const pod = objectAt(deployment, "spec", "template", "spec");
+    return lostDatabasesIn(app, pod, configMapsOf(state, app)).length > 0 ? app : [];
+  });
+
+async function runningDatabases(
+  state: JsonObject,
+  apps: readonly string[],
+): Promise<readonly RunningDatabase[]> {
+  const found: RunningDatabase[] = [];
+  for (const provider of apps.length > 0 ? outputsIn(state, providerType) : []) {
+    const api = Connection.fromKubeconfig(textAt(provider, "kubeconfig"));
+    try {
+      for (const app of mayConnectTo(api.server) ? apps : []) {
+        const pods = objectsAt(await findObject(api, `/api/v1/namespaces/${app}/pods`), "items");
+        found.push(...pods.flatMap((pod) => runningDatabasesIn(pod, configMapsOf(state, app))));
+      }
+    } finally {
+      api.close();
+    }
+  }
+  return found;
+}
+
+/** @throws FixableError unless each affected database has a confirmed dump, or the run is a repair */
+async function guardRestarts(restarts: Restarts): Promise<void> {
+  const { apps = [], nodes = [] } = restarts;
+  const state = await deployedResources();
+  const atRisk = appsAtRisk(state).filter((app) => nodes.length > 0 || apps.includes(app));
+  const running = await runningDatabases(state, atRisk).catch((error: unknown) => {
+    // The change of a node can be what brings the API back.
+    if (apps.length > 0 && !isRepair()) throw error;
+    report(
+      `warning: ${atRisk.join(", ")}: a database on no volume can be lost, because its pod is unknown: ${messageOf(error)}`,
+    );
+    return [];
+  });
+  const affected = running.filter(isAmong(restarts));
+  if (isRepair()) for (const line of lossLines(affected, pulumi.getStack())) report(line);
+  else requireConfirmedDumps(affected, "this deployment", pulumi.getStack());
+}
+
+/** For `beforeUpdate` of the Deployment of an application. */
+export const dumpHook = (name: string, app: string): pulumi.ResourceHook =>
+  resourceHook(`${name}-dump`, async ({ oldInputs = {}, newInputs = {} }) => {
+    const [old, next]: readonly [Deployment, Deployment] = [oldInputs, newInputs];
+    if (endsPods(old, next)) await guardRestarts({ apps: [app] });
+  });
+
+/** For `beforeUpdate` of the machine or the machine config of a node. */
+export async function guardNodeUpdate(
+  node: string,
+  { urn, oldInputs = {}, newInputs = {} }: pulumi.ResourceHookArgs,
+): Promise<void> {
+  if (stopsNode(typeOfUrn(urn), oldInputs, newInputs)) await guardRestarts({ nodes: [node] });
+}
+
+/** Judges the end of the program, which alone shows a removed application or node. @param missing the URNs that the run deletes next */
+export async function dumpErrors(missing: readonly string[]): Promise<readonly string[]> {
+  const state = await deployedResources();
+  const isClusterRemoved = missing.some((urn) => typesOfUrn(urn).endsWith(providerType));
+  if (pulumi.runtime.isDryRun() || isClusterRemoved) return [];
+  const apps = missing
+    .filter((urn) => typesOfUrn(urn).endsWith(appDeploymentType))
+    .map((urn) => namespaceOf(objectAt(state[urn], "outputs")));
+  const nodes = missing
+    .filter((urn) => typeOfUrn(urn) === resourceType.configurationApply)
+    .map(nameOfUrn);
+  return guardRestarts({ apps, nodes }).then(
+    () => [],
+    (error: unknown) => [messageOf(error)],
+  );
+}
