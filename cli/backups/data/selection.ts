@@ -30,16 +30,41 @@ export const isId = (at: string): boolean => at !== "latest" && !/^\d{4}-/.test(
 export const hasId = ({ id, originalId }: Backup, start: string): boolean =>
   id.startsWith(start) || originalId?.startsWith(start) === true;
 
-/** @param at `latest`, a day such as `2026-12-24`, a time, or the start of an id */
-export function selectBackup(backups: readonly Backup[], at: string): Backup {
+export interface BackupChoice {
+  /** What a restore takes unless the owner chooses otherwise. It is incomplete only if it is named, or has no alternative. */
+  readonly backup: Backup;
+  /** The incomplete backup that `backup` stands in for. */
+  readonly passedOver?: Backup;
+  /** Several incomplete backups are later than `backup`, which may so be much older. Only the owner can choose. */
+  readonly needsDecision: boolean;
+}
+
+/**
+ * How every command chooses. A failing disk causes both an incomplete backup and the restore, so the last complete
+ * backup stands in for it.
+ *
+ * @param backups oldest first
+ * @param due the one of them that fits the wanted time
+ */
+export function chooseBackup(backups: readonly Backup[], due: Backup): BackupChoice {
+  const regular = regularOf(backups);
+  const earlier = regular.slice(0, Math.max(0, regular.indexOf(due)));
+  const complete = earlier.findLast(({ isIncomplete }) => !isIncomplete);
+  if (!due.isIncomplete || complete === undefined) return { backup: due, needsDecision: false };
+  return { backup: complete, passedOver: due, needsDecision: complete !== earlier.at(-1) };
+}
+
+/** @param at `latest`, a day such as `2026-12-24`, a time, or the start of an id, which is never passed over */
+export function selectBackup(backups: readonly Backup[], at: string): BackupChoice {
   const moment = momentOf(at);
   const matches = ({ time }: Backup): boolean =>
     moment === undefined
       ? at === "latest" || time.startsWith(`${at}T`)
       : Date.parse(time) < moment.getTime() + precisionOf(at);
-  const byId = backups.filter((backup) => hasId(backup, at));
-  const selected = byId.length === 1 ? byId[0] : regularOf(backups).findLast(matches);
-  if (selected !== undefined) return selected;
+  const [named, another] = backups.filter((backup) => hasId(backup, at));
+  if (named && !another) return { backup: named, needsDecision: false };
+  const due = regularOf(backups).findLast(matches);
+  if (due !== undefined) return chooseBackup(backups, due);
   const expected = isId(at)
     ? "the id, the day or the time of a backup"
     : "a day or a time that has a backup";

@@ -64,7 +64,7 @@ export async function testBackups(
       const backups = await list(log);
       if (backups.length === 0)
         throw new FixableError("it has no backup yet", `hybrid backup ${owner}`);
-      const backup = selectBackup(backups, at);
+      const { backup } = selectBackup(backups, at);
       const result = await test?.(backup, log);
       const details = [
         kind !== "snapshot" && shortId(backup.id),

@@ -2,31 +2,34 @@ import { snapshotTags } from "../../../components/backup/series";
 import { formatValue } from "../../../config/problems/problem";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Backup } from "../data/holder";
+import { chooseBackup } from "../data/selection";
 import { backupText, shortId } from "../data/text";
 import type { LostPart, Offer, Recovery, Waiting } from "../loss/record";
 import type { MomentOptions } from "./moments";
 import type { Snapshot } from "./repositories";
 import { offersText, partTitle } from "./text";
 
-/* The choice between backups. A failing disk causes both an incomplete backup and the restore. */
+/* The backups that the plan of a restore offers, and the owner's choice between them. */
 
 export const disksOf = ({ tags }: Snapshot): readonly string[] =>
   tags.filter((tag) => tag.startsWith(snapshotTags.disk));
 
 /** The backup of a part until the owner chooses, and the alternatives. @param newest the last one of the series that counts */
 export function offersOf(series: readonly Snapshot[], newest: Backup): Omit<LostPart, "kind"> {
-  const all = series.slice(0, series.findIndex(({ backup }) => backup === newest) + 1);
-  const complete = all.filter(({ backup }) => !backup.isIncomplete);
-  const last = complete.at(-1);
-  const earlier = complete.findLast((snapshot) =>
-    disksOf(snapshot).some((disk) => !last?.tags.includes(disk)),
-  );
+  const backups = series.map(({ backup }) => backup);
+  const { backup, passedOver, needsDecision } = chooseBackup(backups, newest);
+  const position = backups.indexOf(backup);
+  const earlier = series
+    .slice(0, position)
+    .filter((snapshot) => !snapshot.backup.isIncomplete)
+    .findLast((snapshot) =>
+      disksOf(snapshot).some((disk) => !series[position]?.tags.includes(disk)),
+    );
   const offers: Offer[] = [];
-  if (last && (earlier || newest.isIncomplete))
-    offers.push({ role: "last complete", backup: last.backup, isDefault: last === all.at(-2) });
+  if (passedOver || (earlier && !backup.isIncomplete))
+    offers.push({ role: "last complete", backup, isDefault: !!passedOver && !needsDecision });
   if (newest.isIncomplete) offers.push({ role: "newest, incomplete", backup: newest });
   if (earlier) offers.push({ role: "last of an earlier disk", backup: earlier.backup });
-  const backup = last?.backup ?? newest;
   const isUndecided = newest.isIncomplete === true;
   return { time: backup.time, backup, ...(offers.length > 0 && { offers, isUndecided }) };
 }

@@ -45,7 +45,7 @@ describe("--at", () => {
     ["b", "b3"],
     ["f4", "c4"],
   ])("selects for %s the backup %s", (at, id) => {
-    expect(selectBackup(backups, at).id).toBe(id);
+    expect(selectBackup(backups, at).backup.id).toBe(id);
   });
 
   it.each(["a", "2024-12-03", "2024-12-0", "2020-01-01T00:00Z"])(
@@ -388,19 +388,58 @@ it("refuses --all for an application that has only the NFS export", async () => 
   ).rejects.toThrow("to restore the whole share, give --volume shared-1");
 });
 
-it("names the last complete backup beside an incomplete one", async () => {
-  const backups = [
-    backupAt("a1", "01T03:13"),
-    { ...backupAt("a2", "02T03:13"), isIncomplete: true },
-  ];
-  const lines: string[] = [];
-  const wish = { at: "latest", all: false, only: [], volume: undefined };
-  const own = holder("wiki", "volumes", { list: () => Promise.resolve(backups) });
-  await choose([own], wish, { log: (line) => lines.push(line) });
-  expect(lines.at(-1)).toMatch(/^warning: .*a2 of .*a1 of 2024-12-01 03:13 UTC.*, add --at a1$/);
-  backups.shift();
-  await choose([own], wish, { log: (line) => lines.push(line) });
-  expect(lines.at(-1)).toMatch(/^warning: .*No backup is complete$/);
+describe("an incomplete backup", () => {
+  /** @param series a backup for each day: `c` is complete, and `i` is not */
+  async function chosen(series: string, at = "latest", answers?: boolean[]) {
+    const partOf = (kind: Holder["kind"], name: string): Holder => {
+      const backups = Array.from(series, (letter, index) => ({
+        ...backupAt(`${name}${index + 1}`, `0${index + 1}T03:13`),
+        isIncomplete: letter === "i",
+      }));
+      return holder("wiki", kind, { list: () => Promise.resolve(backups) });
+    };
+    const lines: string[] = [];
+    const { parts } = await choose(
+      [partOf("volumes", "a"), partOf("bucket", "k")],
+      { at, all: at !== "a3", only: at === "a3" ? ["volumes"] : [] },
+      {
+        log: (line) => lines.push(line),
+        confirm: answers && (() => Promise.resolve(answers.shift() === true)),
+      },
+    );
+    return { ids: parts.map(({ backup }) => backup.id).join(), text: lines.join("\n") };
+  }
+
+  it.each(["latest", "2024-12-03", "2024-12-03T04:00Z"])(
+    "gives way to the complete one directly before it, for %s",
+    async (at) => {
+      const { ids, text } = await chosen("cci", at);
+      expect(ids).toBe("a2,k2");
+      expect(text).toContain("For the incomplete one, add --at a3");
+    },
+  );
+
+  it("of another part gives way too", async () => {
+    const { ids, text } = await chosen("ci", "a2");
+    expect(ids).toBe("a2,k1");
+    expect(text).toContain("add --only bucket --at k2");
+  });
+
+  it.each([
+    ["cii", "a3", "a3"],
+    ["ii", "latest", "a2,k2"],
+  ])("of %s is restored for %s, with a warning", async (series, at, expected) => {
+    const { ids, text } = await chosen(series, at);
+    expect(ids).toBe(expected);
+    expect(text).toMatch(/^warning: volumes of wiki: .* lacks files/);
+  });
+
+  it("after another needs the owner's choice", async () => {
+    await expect(chosen("cii")).rejects.toThrow(/add --at a3 for it, or --at a1 for the last/);
+    expect((await chosen("cii", "latest", [true])).ids).toBe("a1,k1");
+    expect((await chosen("cii", "latest", [false, true, false, true])).ids).toBe("a3,k3");
+    await expect(chosen("cii", "latest", [false, false])).rejects.toThrow("cancelled");
+  });
 });
 
 it("stops only the workloads of a claim, pauses Flux for them, and leaves them as they were", async () => {

@@ -1,6 +1,12 @@
 import { FixableError } from "../../../../config/base/fixableError";
 import type { Backup, Holder, Log } from "../../../backups/data/holder";
-import { momentOf, nearestBackup, regularOf, selectBackup } from "../../../backups/data/selection";
+import {
+  type BackupChoice,
+  chooseBackup,
+  momentOf,
+  nearestBackup,
+  selectBackup,
+} from "../../../backups/data/selection";
 import {
   backupTable,
   backupText,
@@ -89,45 +95,59 @@ function named(holders: readonly Holder[], { only, volume }: Wish): readonly Hol
 
 const atMoment = (time: string): Backup => ({ id: time, time });
 
-/** Selects the backup of `--at`, and prints it. */
-export async function shownBackup(holder: Holder, at: string, log: Log) {
-  const backups = await holder.list(log);
+/** Asks if the choice passes over an incomplete backup. @param flags select the holder alone @throws Error if undecided */
+async function decide(
+  holder: Holder,
+  { backup, passedOver, needsDecision }: BackupChoice,
+  { log, confirm }: Chooser,
+  flags = "",
+): Promise<Backup> {
+  const lack = (incomplete: Backup): string =>
+    `${titleOf(holder)}: the backup ${backupText(incomplete)}, lacks files, or the copy of a database`;
+  if (passedOver === undefined) {
+    if (backup.isIncomplete) log(`warning: ${lack(backup)}`);
+    return backup;
+  }
+  const optionOf = ({ id }: Backup): string => `${flags}--at ${shortId(id)}`;
+  if (confirm !== undefined) {
+    log(lack(passedOver));
+    if (await confirm(`Restore ${backupText(backup)} (last complete)?`)) return backup;
+    if (await confirm(`Restore ${backupText(passedOver)} (incomplete)?`)) return passedOver;
+    throw new Error("cancelled; nothing was changed");
+  }
+  if (needsDecision) {
+    throw new FixableError(
+      `${lack(passedOver)}, and so does the one before it`,
+      `add ${optionOf(passedOver)} for it, or ${optionOf(backup)} for the last complete one (${backupText(backup)})`,
+    );
+  }
+  log(
+    `${lack(passedOver)}. This takes the one before it. For the incomplete one, add ${optionOf(passedOver)}`,
+  );
+  return backup;
+}
+
+/** Chooses the backup of `--at`, and prints it. */
+export async function shownBackup(holder: Holder, at: string, chooser: Chooser): Promise<Backup> {
+  const backups = await holder.list(chooser.log);
   if (backups.length === 0) {
     throw new FixableError(
       `${titleOf(holder)}: has no backup yet`,
       `hybrid backup ${holder.owner}`,
     );
   }
-  const backup = selectBackup(backups, at);
-  log(backupTable([backup]));
-  return { backup, backups };
+  const backup = await decide(holder, selectBackup(backups, at), chooser);
+  chooser.log(backupTable([backup]));
+  return backup;
 }
 
-function warnIfIncomplete(
-  holder: Holder,
-  backup: Backup,
-  all: readonly Backup[],
-  log: Log,
-  flags = "",
-): void {
-  if (!backup.isIncomplete) return;
-  const complete = regularOf(all).findLast(({ isIncomplete }) => !isIncomplete);
-  const alternative = complete
-    ? `For the last complete one (${backupText(complete)}), add ${flags}--at ${shortId(complete.id)}`
-    : "No backup is complete";
-  log(
-    `warning: this backup lacks files, or the copy of a database (${partOf(holder)}, ${backupText(backup)}). ${alternative}`,
-  );
-}
-
-async function firstBackup(holder: Holder, at: string, log: Log): Promise<Backup> {
+async function firstBackup(holder: Holder, at: string, chooser: Chooser): Promise<Backup> {
   const moment = momentOf(at);
   if (holder.isContinuous && moment !== undefined) {
     if (moment.getTime() <= Date.now()) return atMoment(moment.toISOString());
     throw new UsageError(`--at: expected a time in the past, got '${at}'`, "check the zone");
   }
-  const { backup, backups } = await shownBackup(holder, at, log);
-  warnIfIncomplete(holder, backup, backups, log);
+  const backup = await shownBackup(holder, at, chooser);
   return holder.isContinuous ? atMoment(backup.time) : backup;
 }
 
@@ -155,8 +175,9 @@ function flagsOf(all: readonly Holder[], parts: readonly Part[], { volume }: Wis
 export async function choose(
   holders: readonly Holder[],
   wish: Wish,
-  { log, confirm }: Chooser,
+  chooser: Chooser,
 ): Promise<RestoreChoice> {
+  const { log, confirm } = chooser;
   const isLeft = ({ isExport, name = "" }: Holder): boolean =>
     isExport === true &&
     ![wish.volume, ...wish.only].some((word) => word?.replace("volumes/", "") === name);
@@ -184,15 +205,14 @@ export async function choose(
       `for its ${all.map(partOf).join(" and ")}, run: hybrid app restore ${owner} --all`,
     );
   }
-  const anchor = await firstBackup(first, wish.at, log);
+  const anchor = await firstBackup(first, wish.at, chooser);
   const backupOf = async (holder: Holder): Promise<Backup | undefined> => {
     if (holder === first) return anchor;
     if (holder.isContinuous) return atMoment(anchor.time);
     const backups = await holder.list(log);
     const nearest = nearestBackup(backups, anchor);
-    if (nearest)
-      warnIfIncomplete(holder, nearest, backups, log, `--only ${exactWord(holder, all)} `);
-    return nearest;
+    const flags = `--only ${exactWord(holder, all)} `;
+    return nearest && decide(holder, chooseBackup(backups, nearest), chooser, flags);
   };
   const parts: Part[] = [];
   for (const holder of candidates) {

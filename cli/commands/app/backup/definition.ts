@@ -44,7 +44,7 @@ export const appBackupCommands = [
     options: {
       at: {
         value: "backup",
-        description: "the id, the day or the time of a backup; by default the newest",
+        description: "the id, the day or the time of a backup; by default the newest complete one",
       },
       all: { description: "also restore the database and the bucket, without a question" },
       only: {

@@ -11,7 +11,7 @@ import { foundClaims } from "../../../backups/data/claims/holders";
 import { backupContext, deployedSettings } from "../../../backups/data/context";
 import type { Backup, Holder } from "../../../backups/data/holder";
 import { type FoundHolders, findHolders, searchesOf } from "../../../backups/data/searches";
-import { nearestBackup } from "../../../backups/data/selection";
+import { chooseBackup, nearestBackup } from "../../../backups/data/selection";
 import { partOf, shortId, timeText, titleOf } from "../../../backups/data/text";
 import { Workloads } from "../../../backups/data/workloads";
 import { RestoreLease } from "../../../backups/loss/lease";
@@ -133,10 +133,10 @@ async function shareLines(options: AppRestoreOptions, shares: readonly Holder[],
     const command = withStack(`hybrid app restore ${owner}`, options);
     const backups = await list(() => undefined).catch(() => undefined);
     if (backups?.length === 0) continue;
-    const complete = backups?.filter(({ isIncomplete }) => !isIncomplete);
-    const nearest = complete && anchor && nearestBackup(complete, anchor);
+    const nearest = backups && anchor && nearestBackup(backups, anchor);
+    const chosen = nearest && chooseBackup(backups, nearest).backup;
     lines.push(
-      `not restored: its shared directories. For the whole share: ${command} --volume ${shellWord(name)}${nearest ? ` --at ${shortId(nearest.id)}` : ""}`,
+      `not restored: its shared directories. For the whole share: ${command} --volume ${shellWord(name)}${chosen ? ` --at ${shortId(chosen.id)}` : ""}`,
     );
   }
   return lines;

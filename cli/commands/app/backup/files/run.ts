@@ -169,7 +169,7 @@ export async function readFiles(
       `name a path in ${volumes.map((branch) => branch.path).join(" or ")}`,
     );
   }
-  const { backup } = await shownBackup(holder, options.at ?? "latest", app.log);
+  const backup = await shownBackup(holder, options.at ?? "latest", { log: app.log });
   const id = await readableId(app, backup);
   await withReader(invocation, app, template, async (restic) => {
     const tops: SnapshotEntry[] = [];
