@@ -7,7 +7,7 @@ export const images = {
   /** Backs up the volumes of applications. */
   restic: "docker.io/restic/restic:0.19.1",
   /** Copies SQLite databases for a backup. */
-  python: "docker.io/library/python:3.14.10-alpine",
+  python: "docker.io/library/python:3.15.1-alpine",
   modelServer: "docker.io/ollama/ollama:0.35.1",
   nginx: "docker.io/library/nginx:1.30.9",
   caddy: "docker.io/library/caddy:2.11.9",

@@ -164,7 +164,8 @@ const dataMarkers = "global/pg_control|ibdata1|aria_log_control|WiredTiger";
 
 /**
  * A database that stays gets no file of the snapshot: no journal of SQLite, and nothing in a data directory. restic
- * would also delete a file or a link that has the name of a directory in the snapshot.
+ * would also delete a file or a link that has the name of a directory in the snapshot. SQLite would apply the journal
+ * of a lost database to the restored one, so that is deleted.
  */
 const keepFiles = `restic ls --no-lock --long --recursive "$SNAPSHOT" "$source" >/tmp/saved
     sed -n "s,^d[^/]* $source/,$volume/,p" /tmp/saved >/tmp/directories
@@ -172,6 +173,10 @@ const keepFiles = `restic ls --no-lock --long --recursive "$SNAPSHOT" "$source" 
       if [ -L "$directory" ] || [ -f "$directory" ]; then set -- "$@" --exclude "$(literal "\${directory#"$volume"}")"; fi
     done </tmp/directories
     sed -n "s,^[^/]* $source/,$volume/,p" /tmp/saved >/tmp/listed
+    find "$volume" -name lost+found -prune -o -type f \\( -name '*-wal' -o -name '*-journal' \\) -print | while IFS= read -r file; do
+      [ -f "$file" ] && ! exists "\${file%-*}" && grep -qxF -- "\${file%-*}" /tmp/listed || continue
+      case $(od -An -N 3 -tx1 "$file") in '' | ' 37 7f 06' | ' d9 d5 05') rm -f "$file" "\${file%-*}-shm" ;; esac
+    done
     grep -E -- '-(wal|shm|journal)$' /tmp/listed >/tmp/journals || [ $? = 1 ]
     while IFS= read -r file; do
       [ "$(head -c 15 "\${file%-*}" 2>/dev/null | tr -d '\\0')" != "SQLite format 3" ] ||
@@ -291,6 +296,10 @@ const takeDirectory = `if [ -n "\${BELOW:-}" ]; then
   restic ls --no-lock --json "$SNAPSHOT" ${volumeDirectory} "$top/$BELOW" >/tmp/below
   jq -c --arg top "$top" 'select(.path != $top) | if .path == $top + "/" + env.BELOW then .path = $top else . end' /tmp/below >/tmp/top
   source_of() { echo "$1/$BELOW"; }
+  while IFS= read -r line; do
+    case \${line#* } in "$top/$BELOW"/*) printf '%s %s\\n' "\${line%% *}" "$top/\${line#* "$top/$BELOW"/}" ;; esac
+  done </tmp/index >/tmp/below
+  mv /tmp/below /tmp/index
 fi`;
 
 /**

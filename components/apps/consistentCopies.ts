@@ -1,9 +1,9 @@
 import type * as k8s from "@pulumi/kubernetes";
-import { images } from "../../catalog/images";
 import { isStopped } from "../../config/model/apps/stopped";
 import {
   type DatabaseServer,
   copiedServersOf,
+  databaseServersOf,
   withBackupUser,
 } from "../../config/model/backups/databaseServers";
 import { volumeOf } from "../../config/model/backups/volumeOf";
@@ -11,6 +11,7 @@ import { scriptFile } from "../../config/base/kubernetes/scriptFile";
 import type { App } from "../../config/model/apps/apps";
 import { visibleVariables, withReferenced } from "../../config/model/apps/variables";
 import { copyDirectory, volumeDirectory } from "../backup/snapshotScripts";
+import { copyMount, copyVolume, sqliteStep } from "../backup/sqliteCopies";
 import { environment } from "./container";
 import { copyService, hostVariable, variablesInScript } from "./copyAccess";
 import { escapeDollars } from "./expansion";
@@ -27,50 +28,6 @@ import { templateStep } from "./templates";
 
 type Container = k8s.types.input.core.v1.Container;
 type Mount = k8s.types.input.core.v1.VolumeMount;
-
-/** Arguments: for each pattern, the mount point of its volume and the pattern below it. */
-const sqliteProgram = `
-import contextlib, glob, os, shutil, sqlite3, sys, urllib.parse
-
-def copy(path, target):
-    with contextlib.closing(sqlite3.connect(f"file:{urllib.parse.quote(os.fsencode(path))}?mode=ro", 60, uri=True)) as source:
-        # Takes the read lock, for which backup() would wait without a limit.
-        source.execute("BEGIN")
-        source.execute("SELECT count(*) FROM sqlite_master").fetchone()
-        with contextlib.closing(sqlite3.connect(target)) as copied:
-            source.backup(copied)
-    status = os.stat(path)
-    with contextlib.suppress(PermissionError):
-        os.chown(target, status.st_uid, status.st_gid)
-    os.chmod(target, status.st_mode & 0o777 | 0o400)
-
-def is_database(path):
-    if "\\n" in path or os.path.islink(path) or not os.path.isfile(path):
-        return False
-    with open(path, "rb") as file:
-        return file.read(16) == b"SQLite format 3\\0"
-
-def note(name, line):
-    with open(f"${copyDirectory}/{name}", "ab") as file:
-        file.write(os.fsencode(line + "\\n"))
-
-paths = {
-    os.path.join(volume, found)
-    for volume, pattern in zip(sys.argv[1::2], sys.argv[2::2])
-    for found in glob.glob(pattern, root_dir=volume, recursive=True, include_hidden=True)
-}
-for number, path in enumerate(sorted(paths)):
-    directory = f"${copyDirectory}/sqlite-{number}"
-    try:
-        # The original would be behind a link, and so elsewhere in the backup.
-        if os.path.realpath(path) == path and is_database(path):
-            os.mkdir(directory)
-            copy(path, os.path.join(directory, os.path.basename(path)))
-            note("index", f"sqlite-{number} {path}")
-    except (OSError, sqlite3.Error) as error:
-        shutil.rmtree(directory, ignore_errors=True)
-        note("failed", f"{path}: {error}")
-`;
 
 /** Ends a script or a client that hangs, which would otherwise hold back all later backups of the application. */
 const copyLimitSeconds = 23 * 3_600;
@@ -130,9 +87,13 @@ function scriptVariables(app: App, script: string): Pick<Container, "env"> {
   return env.length > 0 ? { env } : {};
 }
 
+/** Beside a database server, `copyDatabases` is about that server alone. */
+const copiesSqlite = (app: App): boolean =>
+  app.copyDatabases !== false || databaseServersOf(app).length > 0;
+
 /**
- * The parts of a backup's pod that copy `sqlite`, `backupCopies` and the data of database servers. Undefined if there is
- * nothing to copy: the files of a stopped application are consistent.
+ * The parts of a backup's pod that copy `backupCopies`, the data of database servers, and SQLite databases. Undefined
+ * if there is nothing to copy: the files of a stopped application are consistent.
  *
  * @param paths of the volumes that have a backup
  */
@@ -140,16 +101,14 @@ export function copySteps(
   app: App,
   paths: readonly string[],
   common: Pick<Container, "resources" | "securityContext">,
-  temporary: Mount,
+  temporary: { readonly name: string; readonly mountPath: string },
 ) {
   const located = (file: string) => {
     const volume = volumeOf(file, app.volumes);
     if (volume === undefined || !paths.includes(volume)) return [];
     const claim = volumeName(volume);
-    return [{ claim, root: `${volumeDirectory}/${claim}`, below: file.slice(volume.length + 1) }];
+    return [{ root: `${volumeDirectory}/${claim}`, below: file.slice(volume.length + 1) }];
   };
-  // No claim has two hyphens in a row.
-  const mount = { name: "consistent--copies", mountPath: copyDirectory };
   // In a pod that is root for a server's sake, the other copies still belong to the application.
   const asApp = withBackupUser(app).user !== app.user && {
     securityContext: {
@@ -158,23 +117,12 @@ export function copySteps(
       runAsGroup: app.user,
     },
   };
-  const databases = (app.sqlite ?? []).flatMap(located);
-  const sqlite: Container = {
-    name: "sqlite",
-    image: images.python,
-    command: ["python3", "-I", "-c", sqliteProgram],
-    args: databases.flatMap(({ root, below }) => [root, escapeDollars(below)]),
-    ...common,
-    ...asApp,
-    // A reader of SQLite writes to the shared memory file.
-    volumeMounts: [
-      temporary,
-      mount,
-      ...new Map(
-        databases.map(({ claim, root }) => [claim, { name: claim, mountPath: root }]),
-      ).values(),
-    ],
-  };
+  const claims = paths
+    .map(volumeName)
+    .map((name) => ({ name, mountPath: `${volumeDirectory}/${name}` }));
+  const sqlite: Container[] = copiesSqlite(app)
+    ? [{ ...sqliteStep(temporary, claims), ...common }]
+    : [];
   const scripts = Object.entries(app.backupCopies ?? {}).flatMap(([file, script], index) =>
     located(file).map(({ root, below }): Container => ({
       name: `copy-${index}`,
@@ -186,33 +134,27 @@ export function copySteps(
       ...asApp,
       volumeMounts: [
         ...(paths.includes("/tmp") ? [] : [temporary]),
-        mount,
+        copyMount,
         ...paths.map((path) => ({ name: volumeName(path), mountPath: path })),
       ],
     })),
   );
   const servers = copiedServersOf(app).map((server, index) => ({
-    ...serverStep(app, server, `server-${index}`, [temporary, mount]),
+    ...serverStep(app, server, `server-${index}`, [temporary, copyMount]),
     ...common,
   }));
   const files = servers.flatMap((step) => step.volumeMounts.map(({ name }) => name));
   const templates = files.includes(filledVolume) ? templateStep(app) : undefined;
-  const initContainers = [
-    ...(templates?.containers ?? []),
-    ...(databases.length > 0 ? [sqlite] : []),
-    ...scripts,
-    ...servers,
-  ];
+  const initContainers = [...(templates?.containers ?? []), ...scripts, ...servers, ...sqlite];
   if (initContainers.length === 0 || isStopped(app)) return undefined;
   const pulls = scripts.length + servers.length > 0 &&
     app.pullSecret && { imagePullSecrets: [{ name: pullSecret }] };
-  const volume = { name: mount.name, emptyDir: {} };
   const volumes = [
-    volume,
+    copyVolume,
     ...(templates?.volumes ?? []),
     ...appVolumes(app).filter(
       (volume) => !volume.persistentVolumeClaim && files.includes(volume.name),
     ),
   ];
-  return { pod: { initContainers, ...pulls }, mount, volume, volumes };
+  return { pod: { initContainers, ...pulls }, mount: copyMount, volumes };
 }

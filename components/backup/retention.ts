@@ -1,4 +1,5 @@
 import { failedRun, snapshotTags } from "./series";
+import { copyDirectory } from "./snapshotScripts";
 import { diskOfUntagged } from "../../migrations/backups/untaggedSnapshots";
 
 /**
@@ -7,7 +8,7 @@ import { diskOfUntagged } from "../../migrations/backups/untaggedSnapshots";
  * Each line is `own <id>` or `old <id>`.
  *
  * A snapshot expires once each of its disks has a successor: a later snapshot of that disk, with the same host and
- * paths, that was uploaded `$days` before the newest backup. A client chooses all of a snapshot but the time of its
+ * paths, that was uploaded `$days` before the newest backup. The path of a claim's copies does not count. A client chooses all of a snapshot but the time of its
  * upload. So no snapshot that a client adds removes another within `$days`.
  *
  * These snapshots succeed none: that of a failed run, a repaired one, one that was dated after its upload, and one of
@@ -19,7 +20,7 @@ def seconds:
   (.[0:19] + "Z" | fromdate) - (capture("(?<h>[+-][0-9]{2}):(?<m>[0-9]{2})$") // {h: "+0", m: "0"}
     | (.h[0:1] + "1" | ltrimstr("+") | tonumber) * ((.h[1:] | tonumber) * 3600 + (.m | tonumber) * 60));
 def tags($start): .tags[]? | select(startswith($start));
-def names($host): .paths as $paths | .disks[] | [$host, $paths, .] | tojson;
+def names($host): ((.paths // []) - ["${copyDirectory}"]) as $paths | .disks[] | [$host, $paths, .] | tojson;
 [.own[] | select(any(.tags[]?; . == "${failedRun}")) | tags("${snapshotTags.run}")] as $failed
 | [to_entries[] | .key as $repository | .value[]
   | (.stored | seconds) as $stored | ((try (.time | seconds)) // infinite) as $dated

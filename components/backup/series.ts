@@ -20,8 +20,8 @@ export const failedRun = "failed";
  * system, and the UID of its claim, if `$TAGS` has one. The id of ext4 derives from its UUID. XFS and NFS have no
  * lasting id, but XFS gives each inode a random generation.
  *
- * restic saves a snapshot even if it cannot read some files, and a client cannot change it afterwards. So a second,
- * empty snapshot of the same path, the last option, records the failure. Its time keeps it from being `latest`.
+ * restic saves a snapshot even if it cannot read some files, and a client cannot change it afterwards. So
+ * `record_failure` adds an empty snapshot of the same path, the last option. Its time keeps it from being `latest`.
  */
 const snapshotFunctions = `
 disks=
@@ -38,11 +38,14 @@ add_volume() {
   [ -n "$(find "$1" -mindepth 1 -maxdepth 1 ! -name lost+found | head -n 1)" ] || return 0
   add_disk "\${1##*/}" "$(stat -c %i "$1"; file_system "$1"; echo "\${TAGS:-}" | tr , '\\n' | awk '/^uid=/'; printf %s "\${2:-}")"
 }
+record_failure() {
+  echo | restic backup ${retryLock} --quiet --stdin --stdin-filename "$saved_path" --host ${failedRun} --tag "$run,${failedRun}" --time '2000-01-01 00:00:00'
+}
 take_snapshot() {
   run=${snapshotTags.run}$(random_id) code=0
   restic backup ${retryLock} --tag "$run$disks" "$@" || code=$?
   for saved_path; do :; done
-  [ $code != 3 ] || echo | restic backup ${retryLock} --quiet --stdin --stdin-filename "$saved_path" --host ${failedRun} --tag "$run,${failedRun}" --time '2000-01-01 00:00:00'
+  [ $code != 3 ] || record_failure
   return $code
 }
 `;

@@ -6,7 +6,7 @@ import { failedRun, openSeries } from "./series";
 /** Has a mount point for each claim. */
 export const volumeDirectory = "/volumes";
 
-/** Has the copies of `consistentCopies.ts`. No claim has such a name, and `*` does not match it. */
+/** Has the copies of `consistentCopies.ts` and `sqliteCopies.ts`. No claim has such a name, and `*` does not match it. */
 export const copyDirectory = `${volumeDirectory}/.copies`;
 
 /** The `host` of a snapshot tells why it was taken. */
@@ -18,29 +18,63 @@ export const literal = `literal() { printf '%s\\n' "$1" | sed 's/[[*?\\\\]/\\\\&
 /** SQLite applies these files to the database beside them, so they must not meet another version of it. */
 export const journals = "-wal -shm -journal";
 
-const takeSnapshot = (host: string, options = ""): string => `
-${openSeries}
-${literal}
-# Only root may be able to read lost+found.
-set -- --exclude '${volumeDirectory}/*/lost+found' --exclude '${volumeDirectory}/*/${restoreMarker}'
+/** `sqliteCopies.py` creates it. A SQLite database without a copy must be older. */
+export const sqliteStamp = "/tmp/sqlite-stamp";
+
+/** Adds the options of restic to `$@` that leave out the originals of the copies, and that mark a failed copy. */
+export const optionsForCopies = `${literal}
 [ ! -e ${copyDirectory}/index ] || while IFS= read -r line; do
   # A copy of a whole volume leaves its mount point in the snapshot.
   case \${line#* } in
-    ${volumeDirectory}/*/*) for suffix in '' ${journals}; do set -- "$@" --exclude "$(literal "\${line#* }$suffix")"; done ;;
+    ${volumeDirectory}/*/*)
+      original=$(literal "\${line#* }")
+      for suffix in '' ${journals}; do set -- "$@" --exclude "$original$suffix"; done ;;
     *) set -- "$@" --exclude "\${line#* }/*" ;;
   esac
 done <${copyDirectory}/index
-[ ! -e ${copyDirectory}/failed ] || set -- "$@" --tag ${failedRun}
+[ ! -e ${copyDirectory}/failed ] || set -- "$@" --tag ${failedRun}`;
+
+/**
+ * Follows a snapshot. It records the run as failed if a SQLite database without a copy has been written meanwhile:
+ * one that was at rest, that is new, or that the search has not reached.
+ *
+ * @param findSaved a command that applies an expression of `find` to the files of the snapshot
+ */
+export const checkOriginals = (findSaved: string): string => `has_copy() {
+  [ -e ${copyDirectory}/index ] && while IFS= read -r line; do
+    case $1/ in "\${line#* }"/*) return 0 ;; esac
+  done <${copyDirectory}/index
+  return 1
+}
+if [ -e ${sqliteStamp} ] && [ ! -e ${copyDirectory}/failed ]; then
+  ${findSaved} -type f -size +0c -newer ${sqliteStamp} -print0 2>/dev/null |
+    while IFS= read -r -d '' file; do
+      case $file in *-wal | *-journal) [ ! -f "\${file%-*}" ] || file=\${file%-*} ;; esac
+      [ ! -L "$file" ] && [ "$(head -c 16 "$file" 2>/dev/null)" = "SQLite format 3" ] || continue
+      has_copy "$file" || printf '%s: was written during the backup, and has no copy\\n' "$file" >>${copyDirectory}/failed
+    done
+  [ ! -e ${copyDirectory}/failed ] || record_failure
+fi`;
+
+/** Ends the script of a backup, and fails if a copy has. @param fix follows "correct the cause" */
+export const reportCopies = (fix: string): string => `[ -e ${copyDirectory}/failed ] || exit 0
+awk '!seen[$0]++ && ++count <= 40' ${copyDirectory}/failed
+echo "The backup has these files as they were, which may be inconsistent. Fix: repeat the backup, or correct the cause${fix}"
+exit 1`;
+
+const takeSnapshot = (host: string, options = ""): string => `
+${openSeries}
+# Only root may be able to read lost+found.
+set -- --exclude '${volumeDirectory}/*/lost+found' --exclude '${volumeDirectory}/*/${restoreMarker}'
+${optionsForCopies}
 for volume in ${volumeDirectory}/*; do add_volume "$volume"; done
 take_snapshot --host ${host} ${options} "$@" ${volumeDirectory}
+${checkOriginals(`find ${volumeDirectory}/* -name lost+found -prune -o`)}
 `;
 
 /** Takes a snapshot. The backup server verifies and expires it, so the settings have no effect here. */
 export const backupScript = (_settings?: unknown): string => `${takeSnapshot(snapshotHosts.backup)}
-[ -e ${copyDirectory}/failed ] || exit 0
-cat ${copyDirectory}/failed
-echo "The backup has these files as they were, which may be inconsistent. Fix: correct the cause, or the application's 'sqlite' or 'backupCopies'. To accept such files of a database server, set 'copyDatabases: false'"
-exit 1
+${reportCopies(". To accept such files of a database, set 'copyDatabases: false'")}
 `;
 
 /** The part of a repair that needs the volumes: uploads again what they still have. */

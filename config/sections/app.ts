@@ -338,19 +338,19 @@ const entry = z.strictObject({
     .array(filePattern)
     .optional()
     .describe(
-      "SQLite databases in `volumes`, such as `[/data/*.db]`. A backup has a consistent copy of each. `*` matches within a name, `**` any directories.",
+      "SQLite databases in `volumes`, such as `[/data/*.db]`. The preview refuses a shared directory in their place. The backup does not need this key: it finds SQLite databases by itself.",
     ),
   backupCopies: z
     .record(directoryPath, z.string().min(1))
     .optional()
     .describe(
-      "For a file or directory in `volumes`, a shell script that writes a consistent copy to `$COPY`. It runs in the application's image before each backup, with the variables that it names, and a restore puts the copy in place. MariaDB, MySQL and PostgreSQL need none (docs/applications/volume-databases.md).",
+      "For a file or directory in `volumes`, a shell script that writes a consistent copy to `$COPY`. It runs in the application's image before each backup, with the variables that it names, and a restore puts the copy in place. MariaDB, MySQL, PostgreSQL and SQLite need none (docs/applications/volume-databases.md).",
     ),
   copyDatabases: z
     .boolean()
     .optional()
     .describe(
-      "`false` backs up the files of MariaDB, MySQL and PostgreSQL as they are, which may be unusable. For a database whose copy does not fit on the system disk. Default: `true`.",
+      "`false` backs up the files of MariaDB, MySQL and PostgreSQL as they are, which may be unusable. In an application without such a server, it does so for SQLite. For a database whose copy does not fit on the system disk. Default: `true`.",
     ),
   shared: z
     .record(directoryPath, sharedDirectory)

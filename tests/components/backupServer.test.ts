@@ -170,14 +170,15 @@ describe("consistent copies", () => {
     ...wiki,
     volumes,
     skipBackup: ["/cache"],
-    sqlite: ["/data/db/*.db", "/cache/a.db"],
+    backupCopies: { "/data/db/dump": "true", "/cache/dump": "true" },
   };
   const stepsOf = async (one: AppInput) =>
     (await cluster({ appBackups, apps: [one] })).pod("wiki/backup").spec["initContainers"];
 
   it("are taken from the innermost volume, unless it has no backup or the application is stopped", async () => {
     expect(await stepsOf(app)).toMatchObject([
-      { name: "sqlite", args: ["/volumes/data-db", "*.db"] },
+      { args: ["copy-0", "/volumes/data-db/dump", "true"] },
+      { name: "sqlite", args: ["/volumes/data", "/volumes/data-db"] },
     ]);
     expect(await stepsOf({ ...app, stopped: true })).toBeUndefined();
   });

@@ -122,6 +122,7 @@ describe("the pod of a backup", () => {
         args: ["server-0", "mysql", "db-backup.db", "3306", "/volumes/var-lib-mysql"],
         env: [{ name: "MARIADB_ROOT_PASSWORD", valueFrom: { secretKeyRef: { name: "program" } } }],
       },
+      { name: "sqlite" },
     ]);
     expect(podOf({ ...mariadb, stopped: true })["initContainers"]).toBeUndefined();
   });
@@ -145,7 +146,7 @@ describe("the pod of a backup", () => {
     ["another publisher's data in skipBackup", { ...leftOut, image: "me/mariadb:1" }, [false]],
     ["data in scratch", { volumes: { "/dumps": 1 }, scratch: ["/var/lib/mysql"] }, [false]],
   ])("for %s expects data on the volumes: %#", (_, keys, expected) => {
-    const steps = objectsAt(podOf({ ...mariadb, ...keys }), "initContainers");
+    const steps = objectsAt(podOf({ ...mariadb, ...keys }), "initContainers").slice(0, -1);
     expect(steps.map(({ command }) => JSON.stringify(command).includes("elif true &&"))).toEqual(
       expected,
     );
@@ -155,6 +156,11 @@ describe("the pod of a backup", () => {
     const pod = podOf({ ...maps, copyDatabases: false });
     expect(objectsAt(pod, "initContainers").map(({ name }) => name)).toEqual(["sqlite"]);
     expect(pod["securityContext"]).toMatchObject({ runAsUser: 0 });
+  });
+
+  it("has no step for SQLite with copyDatabases: false in an application without a server", () => {
+    const app = { ...common, image: "example.org/app:1", copyDatabases: false };
+    expect(podOf(app)["initContainers"]).toBeUndefined();
   });
 
   it("fails the copy of a script that hangs", async () => {
@@ -172,8 +178,8 @@ describe("the pod of a backup", () => {
   it("has the file with the password of a side container", () => {
     const pod = podOf(maps);
     const steps = objectsAt(pod, "initContainers");
-    expect(steps.map(({ name }) => name)).toEqual(["templates", "sqlite", "server-0"]);
-    expect(steps[2]?.["args"]).toContain("/volumes/data/pg");
+    expect(steps.map(({ name }) => name)).toEqual(["templates", "server-0", "sqlite"]);
+    expect(steps[1]?.["args"]).toContain("/volumes/data/pg");
     const mounts = steps.flatMap((step) => objectsAt(step, "volumeMounts"));
     expect(mounts.map(({ mountPath }) => mountPath)).toContain("/run/secrets/db");
     const volumes = objectsAt(pod, "volumes").map(({ name }) => name);
@@ -183,8 +189,9 @@ describe("the pod of a backup", () => {
   it("is root for a server with another user, but not for the application's own copies", () => {
     for (const job of [backupJob, restoreJob])
       expect(podOf(maps, job)["securityContext"]).toMatchObject({ runAsUser: 0 });
-    const [, sqlite] = objectsAt(podOf(maps), "initContainers");
-    expect(sqlite?.["securityContext"]).toMatchObject({ runAsUser: 1_000 });
+    const scripted = { ...maps, backupCopies: { "/data/dump": "true" } };
+    const [, script] = objectsAt(podOf(scripted), "initContainers");
+    expect(script?.["securityContext"]).toMatchObject({ runAsUser: 1_000 });
     expect(podOf(mariadb)["securityContext"]).toMatchObject({ runAsUser: 999 });
   });
 
@@ -250,9 +257,6 @@ describe("the preview", () => {
       "'backupCopies'",
     ],
     ["another user", { ...maps, podSecurity: "restricted" }, "containers[0].user", "baseline"],
-    ["a program with SQLite", kuma, "sqlite", "'sqlite: [/data/**/*.db, /data/**/*.sqlite*]'"],
-    ["a URL of SQLite", { ...own, env: { DB: "sqlite:///data/x" } }, "sqlite", "'sqlite: ["],
-    ["a file of SQLite", { ...own, args: ["--store", "/data/x.db"] }, "sqlite", "'sqlite: ["],
   ])("warns of %s, if there are backups", (_, app, key, fix) => {
     const warnings = warningsOf(app);
     expect(warnings.map((one) => one.path)).toEqual([`apps[0].${key}`]);
@@ -269,9 +273,7 @@ describe("the preview", () => {
     { ...mongo, skipBackup: ["/data"] },
     { ...mongo, stopped: true },
     { ...mariadb, copyDatabases: false, backupCopies: { "/var/lib/mysql/all.sql.gz": "dump" } },
-    { ...kuma, sqlite: [] },
-    { ...kuma, database: "postgres" } as AppInput,
-    { ...kuma, env: { UPTIME_KUMA_DB_TYPE: "mariadb" } },
+    kuma,
   ])("is silent for %j", (app) => {
     expect(warningsOf(app)).toEqual([]);
   });

@@ -1,8 +1,14 @@
 import { listSeriesScript, type SeriesKind, undoHost } from "../../../components/backup/series";
-import { type JsonObject, templateText, valueAt } from "../../../config/base/json";
+import type { JsonObject } from "../../../config/base/json";
 import type { Application } from "../../stack/cluster/application";
 import type { JobStep } from "../../stack/cluster/job";
-import { backupOfSnapshot, readSnapshots, saveSnapshot, tagsOf } from "../volumes/snapshots";
+import {
+  backupOfSnapshot,
+  pathOf,
+  readSnapshots,
+  saveSnapshot,
+  tagsOf,
+} from "../volumes/snapshots";
 import type { Backup } from "./holder";
 
 /* The snapshots of one claim, database or bucket, in a repository that it shares with others. */
@@ -15,7 +21,7 @@ export interface TaggedBackup extends Backup {
 function backupOf(snapshot: JsonObject, kind: SeriesKind): TaggedBackup {
   return {
     ...backupOfSnapshot(snapshot, undoHost(kind)),
-    path: templateText([valueAt(snapshot, "paths")].flat()[0]),
+    path: pathOf(snapshot),
     tags: tagsOf(snapshot),
   };
 }

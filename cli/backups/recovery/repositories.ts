@@ -3,7 +3,7 @@ import { clientCredentials } from "../../../components/backup/credentials";
 import { snapshotTags, undoHost } from "../../../components/backup/series";
 import { FixableError } from "../../../config/base/fixableError";
 import { repositoriesFolder } from "../../../config/model/backups/server";
-import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/base/json";
 import {
   oldRepositoriesFolder,
   oldRepositoryOf,
@@ -12,7 +12,7 @@ import {
 import { bucketFiles } from "../data/bucketFiles";
 import type { Backup } from "../data/holder";
 import type { BucketContext } from "../loss/loss";
-import { backupOfSnapshot, tagsOf, withFailedRuns } from "../volumes/snapshots";
+import { backupOfSnapshot, pathOf, tagsOf, withFailedRuns } from "../volumes/snapshots";
 import { groupBy } from "../../base/groupBy";
 import { once } from "../../base/once";
 import { queue } from "../../base/queue";
@@ -84,7 +84,7 @@ export async function repositoriesOf(context: BucketContext): Promise<Repositori
     const snapshotOf = (snapshot: JsonObject): Snapshot => ({
       backup: backupOfSnapshot(snapshot, snapshotHosts.beforeRestore),
       host: textAt(snapshot, "hostname"),
-      path: textAt([valueAt(snapshot, "paths")].flat()[0]),
+      path: pathOf(snapshot),
       tags: tagsOf(snapshot),
       claimsAmong: async (claims) => {
         // A tag spares the download of the index. An empty volume has none.

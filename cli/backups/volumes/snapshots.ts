@@ -1,5 +1,5 @@
 import { listScript } from "../../../components/apps/backupScripts";
-import { snapshotHosts } from "../../../components/backup/snapshotScripts";
+import { copyDirectory, snapshotHosts } from "../../../components/backup/snapshotScripts";
 import { failedRun, snapshotTags } from "../../../components/backup/series";
 import { FixableError } from "../../../config/base/fixableError";
 import {
@@ -21,6 +21,10 @@ export const bucketFix =
   "check the bucket's setting, hybrid:backupAccessKeyId and hybrid:backupSecretKey. 'hybrid doctor' reports a failing bucket and damaged backups. The lock of an interrupted run expires after 30 minutes";
 
 export const tagsOf = (snapshot: JsonObject): readonly string[] => textsAt(snapshot, "tags");
+
+/** The path of its series. The snapshot of a claim can also have that of the copies. */
+export const pathOf = (snapshot: JsonObject): string =>
+  textsAt(snapshot, "paths").find((path) => path !== copyDirectory) ?? "";
 
 /** Runs a script that prints snapshots of restic as JSON. */
 export async function readSnapshots(

@@ -1,4 +1,3 @@
-import { seemsToUseSqlite, sqlitePatterns } from "../../../config/model/images/sqliteUsers";
 import { marked } from "../../../config/checks/input/markedValues";
 import { valueAt } from "../../../config/base/values";
 import type { Entries } from "./composeFile";
@@ -149,18 +148,6 @@ function databaseOf({ pod: { database }, site }: AppDraft): unknown {
   return (locale ?? extensions) === undefined ? "postgres" : { extensions, locale };
 }
 
-/** The key `sqlite`, for the volumes of the services that seem to have such a database. */
-function sqliteOf({ pod }: AppDraft, { mounts, volumes }: StorageKeys): readonly string[] {
-  const directories = servicesOfPod(pod).flatMap((service) => {
-    const variables = [...service.env].map((pair) => pair.join("="));
-    const settings = [...service.command, ...variables, pod.database ? "PGHOST" : ""].join("\n");
-    return seemsToUseSqlite(service.image, settings)
-      ? Object.values(mounts.get(service) ?? {})
-      : [];
-  });
-  return sqlitePatterns([...new Set(directories)].filter((at) => typeof volumes[at] === "number"));
-}
-
 /** The key `podSecurity`; undefined if the default is enough. */
 function podSecurityFor(needs: {
   readonly isPrivileged: boolean;
@@ -247,7 +234,6 @@ export function entryOf(draft: AppDraft): Entries {
     ),
     vpn,
     volumes: storage.volumes,
-    sqlite: sqliteOf(draft, storage),
     scratch: storage.scratch,
     files: storage.files,
     templates: storage.templates,

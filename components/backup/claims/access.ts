@@ -13,7 +13,13 @@ import { dns, tcp } from "../../../config/base/kubernetes/networkRules";
 import { tenantLabel } from "../../../config/base/kubernetes/tenantLabel";
 import { clientRule } from "../client";
 import { admittedConfigMap, backupLabel } from "../names";
-import { claimClientLabel, claimClientName, databaseSecretSuffix, readsAll } from "./pods";
+import {
+  claimClientLabel,
+  claimClientName,
+  databaseSecretSuffix,
+  readsAll,
+  setsOwner,
+} from "./pods";
 
 /* What the job that backs up claims may do, and where it and its pods may connect. */
 
@@ -42,7 +48,7 @@ const podLimits = {
   "access to its node": `!variables.pod.?hostNetwork.orValue(false) && !variables.pod.?hostPID.orValue(false)
     && !variables.pod.?hostIPC.orValue(false)`,
   privileges: `variables.containers.all(c, !c.?securityContext.?privileged.orValue(false)
-    && c.?securityContext.?capabilities.?add.orValue([]).all(one, one == '${readsAll}'))`,
+    && c.?securityContext.?capabilities.?add.orValue([]).all(one, one in ['${readsAll}', '${setsOwner}']))`,
   "other volumes than claims":
     "variables.pod.?volumes.orValue([]).all(v, has(v.emptyDir) || has(v.persistentVolumeClaim))",
   "write access to a claim": `variables.containers.all(c, !has(c.volumeDevices) && c.?volumeMounts.orValue([]).all(m,

@@ -32,7 +32,7 @@ admit() {
     api PATCH "namespaces/$1/secrets/__CLIENT_NAME__" apply-patch+yaml) || { echo "$answer"; return 1; }
 }
 follow() {
-  local pod phase code reason started=$SECONDS heard=$SECONDS
+  local pod phase code reason started=$SECONDS heard=$SECONDS moved=$SECONDS
   while :; do
     sleep $((SECONDS - started < 60 ? 2 : 15))
     pod=$(api GET "$1") || {
@@ -43,14 +43,16 @@ follow() {
     { read -r phase; read -r code; reason=$(cat); } < <(jq -r '
 [.status | .initContainerStatuses[]?, .containerStatuses[]? | .state] as $states
 | ([$states[].terminated | select((.exitCode // 0) != 0)][0]) as $failed
-| if .status.phase == "Running" and any(.status.conditions[]?; .type == "Ready" and .status == "False") then "Silent" else .status.phase end,
+| if .status.phase == "Running" and any(.status.conditions[]?; .type == "Ready" and .status == "False") then "Silent"
+  elif .status.phase == "Pending" and any($states[]; .running) then "Copying" else .status.phase end,
   $failed.exitCode // 1,
   .status.message // $failed.message // ([$states[].waiting.message | strings][0])
     // ([.status.conditions[]? | select(.type == "PodScheduled").message | strings][0]) // $failed.reason // "it cannot mount the volume, or pull its image"' <<<"$pod")
     case $phase in
       Succeeded) code=0 reason=; break ;;
       Failed) break ;;
-      Pending) ((SECONDS - started < __START_SECONDS__)) || { reason="its pod does not start: $reason"; break; } ;;
+      Copying) heard=$SECONDS moved=$SECONDS; ((SECONDS - started < __COPY_SECONDS__)) || { reason="the copy of its databases does not end"; break; } ;;
+      Pending) ((SECONDS - moved < __START_SECONDS__)) || { reason="its pod does not start: $reason"; break; } ;;
       Running) heard=$SECONDS; ((SECONDS < __WAIT_SECONDS__)) || return __GOES_ON_CODE__ ;;
     esac
     ((SECONDS - heard < __SILENCE_SECONDS__)) || { code=1 reason="its node does not answer"; break; }

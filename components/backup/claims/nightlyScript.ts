@@ -4,6 +4,7 @@ import { fieldManager } from "../../../config/base/kubernetes/fieldManager";
 import { scriptFile } from "../../../config/base/kubernetes/scriptFile";
 import { credentialFunctions } from "../credentials";
 import { admittedConfigMap, clientSecret } from "../names";
+import { sqliteValues } from "../sqliteCopies";
 import { claimClientLabel, claimClientName } from "./pods";
 import { otherUserCode } from "./podScripts";
 
@@ -25,6 +26,7 @@ export const nightlyScript: string = scriptFile(__dirname, "nightly.sh", {
   LOGIN_KEY: clientSecret.login,
   PASSWORD_KEY: clientSecret.password,
   START_SECONDS: startSeconds,
+  COPY_SECONDS: 2 * sqliteValues.TOTAL_SECONDS,
   // The job ends before the next night, so that a long backup holds back no other claim.
   WAIT_SECONDS: 20 * 3_600,
   SILENCE_SECONDS: 3_600,

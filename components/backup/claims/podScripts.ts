@@ -1,4 +1,10 @@
-import { volumeDirectory } from "../snapshotScripts";
+import {
+  checkOriginals,
+  copyDirectory,
+  optionsForCopies,
+  reportCopies,
+  volumeDirectory,
+} from "../snapshotScripts";
 import { marksDirectory } from "../../../catalog/apps/foreignFiles";
 import { scriptFile } from "../../../config/base/kubernetes/scriptFile";
 import { skipTag } from "../../../config/model/storage/skipPatterns";
@@ -42,7 +48,10 @@ fi`;
 /** The pod asks to run again as the `<user>:<group>` in its termination message. */
 export const otherUserCode = 75;
 
-/** With `FINDS_USER`, no pod has told who can read the files. The marker of a restore that was given up counts for a week. */
+/**
+ * With `FINDS_USER`, no pod has told who can read the files. The marker of a restore that was given up counts for a
+ * week. restic takes no parent that lacks one of the paths, so it would read all files again for the first copy.
+ */
 export const claimBackupScript = `
 volume=${volume}
 ${shareFunctions}
@@ -55,13 +64,20 @@ set --
 ${addClaim}
 if [ "$SERIES" = claim ] && [ -n "$(find ${volume}/${restoreMarker} -mtime -7 2>/dev/null)" ]; then
   echo "A restore of $NAME has not ended, so this backup counts as incomplete"
-  set -- --tag ${failedRun}
+  set -- "$@" --tag ${failedRun}
+fi
+${optionsForCopies}
+if [ -e ${copyDirectory}/index ]; then
+  parent=$(restic snapshots --no-lock --json --host "$SERIES" --path ${volume} | jq -r 'max_by(.time).id // empty')
+  set -- "$@" \${parent:+--parent "$parent"} ${copyDirectory}
 fi
 ${takeSeriesSnapshot} "$@" --exclude ${volume}/lost+found --exclude ${volume}/${restoreMarker} ${volume} || {
   code=$?
   [ $code != 3 ] || echo "The backup lacks files that the user $(id -u) cannot read. Fix: make them readable for the group of fsGroup"
   exit $code
-}`;
+}
+${checkOriginals("find_saved")}
+${reportCopies(" (docs/applications/volume-databases.md#sqlite)")}`;
 
 /** Both numbers stay through a failover. A new cluster or database has others. */
 const databaseIdentity =

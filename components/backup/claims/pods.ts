@@ -8,6 +8,7 @@ import type { Site } from "../../../config/sections/settings";
 import { clientVariables } from "../client";
 import { backupLabel } from "../names";
 import { copyProgram, type SeriesKind } from "../series";
+import { copyMount, copyVolume, sqliteStep } from "../sqliteCopies";
 import { claimBackupScript, claimPath, databaseBackupScript } from "./podScripts";
 
 /* The pods that save and restore one claim or database, in its namespace. The nightly job and the commands share them. */
@@ -20,6 +21,9 @@ export const claimClientLabel = { "hybrid.cluster/claim-backup": "true" } as con
 /** Lets root read the files of all users. The Pod Security Standard `baseline` allows it. */
 export const readsAll = "DAC_OVERRIDE";
 
+/** Lets root give the copy of a database the owner of its original. `baseline` allows it too. */
+export const setsOwner = "CHOWN";
+
 /** For a pod that needs no files, or does not know their owner. */
 export const nobody = 65_534;
 
@@ -31,10 +35,10 @@ export interface Item {
 
 const { requests, limits } = resourcesOf(jobs.volumeBackup);
 
-const common = (capabilities: readonly string[] = []) => ({
+const common = (capabilities: readonly string[] = [], diskGiB = scratchGiB) => ({
   resources: {
     requests: { ...requests, "ephemeral-storage": "16Mi" },
-    limits: { ...limits, "ephemeral-storage": `${scratchGiB}Gi` },
+    limits: { ...limits, "ephemeral-storage": `${diskGiB}Gi` },
   },
   securityContext: containerSecurity({ capabilities }),
   terminationMessagePolicy: "FallbackToLogsOnError",
@@ -79,10 +83,10 @@ export interface ClaimAccess {
   readonly directory?: string;
 }
 
-/** Backs up a claim. It sets no `fsGroup`, for which the kubelet would change the files. */
+/** Reads or writes a claim. It sets no `fsGroup`, for which the kubelet would change the files. */
 export function claimPod(item: Item, access: ClaimAccess) {
   const { isRoot, mount = "read", claimName = item.name, directory = "." } = access;
-  const capabilities = mount === "write" ? [readsAll, "CHOWN", "FOWNER", "FSETID"] : [readsAll];
+  const capabilities = mount === "write" ? [readsAll, setsOwner, "FOWNER", "FSETID"] : [readsAll];
   // A read-only volume, in place of a read-only mount, could be staged so for its next pod too.
   const data = {
     name: "data",
@@ -100,6 +104,32 @@ export function claimPod(item: Item, access: ClaimAccess) {
   };
   const volumes = [{ name: data.name, persistentVolumeClaim: { claimName } }];
   return pod(isRoot, { containers: [container] }, mount === "none" ? [] : volumes);
+}
+
+/** The room for the copies of a claim's databases. A tenant's quota has `scratchGiB` for the whole pod. */
+const copyRoomGiB = { tenant: scratchGiB / 2, other: 32 } as const;
+
+/** The limit of the pod's disk is the largest of a container, and the kubelet evicts a pod that exceeds it. */
+export function copyRoom(owner: keyof typeof copyRoomGiB) {
+  const roomGiB = copyRoomGiB[owner];
+  const { resources } = common([], owner === "tenant" ? scratchGiB : scratchGiB + roomGiB);
+  return { resources, env: [{ name: "ROOM_BYTES", value: String(roomGiB * 2 ** 30) }] };
+}
+
+/** Backs up a claim, with a copy of each SQLite database in it. */
+export function claimBackupPod(item: Item, isRoot: boolean) {
+  const { metadata, spec } = claimPod(item, { isRoot });
+  const sqlite = {
+    ...sqliteStep(scratch, [{ name: "data", mountPath: claimPath(item.name) }]),
+    ...common(isRoot ? [readsAll, setsOwner] : []),
+    ...copyRoom("other"),
+  };
+  const containers = spec.containers.map((container) => ({
+    ...container,
+    volumeMounts: [...container.volumeMounts, copyMount],
+  }));
+  const volumes = [...spec.volumes, copyVolume];
+  return { metadata, spec: { ...spec, initContainers: [sqlite], containers, volumes } };
 }
 
 /** CloudNativePG creates this Secret for the owner of a cluster's first database. */

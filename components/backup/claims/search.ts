@@ -11,7 +11,14 @@ import { skipAnnotation } from "../../../config/model/storage/skipPatterns";
 import { sharedStorageClass } from "../../../config/sections/sharedStorage";
 import { tenantBackupClass, tenantLabel } from "../../../config/base/kubernetes/tenantLabel";
 import type { Settings, Site } from "../../../config/sections/settings";
-import { claimClientLabel, claimClientName, claimPod, databasePod, nobody } from "./pods";
+import {
+  claimClientLabel,
+  claimClientName,
+  claimBackupPod,
+  copyRoom,
+  databasePod,
+  nobody,
+} from "./pods";
 
 /* Programs of jq that decide what is backed up, and by which pod. `cli/backups/data/claims/search.ts` selects the same. */
 
@@ -71,8 +78,8 @@ const placeholders = { namespace: "@namespace@", name: "@name@", image: "@image@
 export function podTemplates(site: Site) {
   const item = { ...placeholders, site };
   return {
-    root: claimPod(item, { isRoot: true }),
-    user: claimPod(item, { isRoot: false }),
+    root: claimBackupPod(item, true),
+    user: claimBackupPod(item, false),
     database: databasePod(item, placeholders.image),
   };
 }
@@ -93,12 +100,13 @@ export const podProgram = `
 | .spec.containers[0].env += [{name: "TAGS", value: ($item
     | {uid: .claim.uid, size, class, mode, user, group, fsGroup, groups: (.groups // [] | map(tostring) | join(":"))}
     | to_entries | map(select((.value // "") != "") | "\\(.key)=\\(.value)") | join(","))}]
-| if $item.skips then .spec.containers[0].env += [{name: "SKIPS", value: $item.skips}] else . end
+| if $item.skips then (.spec.initContainers[0], .spec.containers[0]).env += [{name: "SKIPS", value: $item.skips}] else . end
 | if $item.isTenant then .spec.priorityClassName = "${tenantBackupClass}" else . end
 | if $item.kind == "database" then .
   elif $item.user == null then .spec.containers[0].env += [{name: "FINDS_USER", value: "true"}]
   else .spec.securityContext += {runAsUser: $item.user, runAsGroup: ($item.group // ${nobody}), supplementalGroups: ($item.groups // [])} end
-| if $item.directory then .spec.containers[0].volumeMounts[1].subPath = $item.directory else . end
+| if $item.isTenant and $item.kind != "database" then .spec.initContainers[0] += ${JSON.stringify(copyRoom("tenant"))} else . end
+| if $item.directory then (.spec.initContainers[0], .spec.containers[0]).volumeMounts[1].subPath = $item.directory else . end
 | .spec.tolerations = ($item.tolerations // [])
 | if $item.node == null then . else .spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms =
     [{matchFields: [{key: "metadata.name", operator: "In", values: [$item.node]}]}] end`;

@@ -13,7 +13,6 @@ import {
   hasOtherUser,
 } from "../../model/backups/databaseServers";
 import { optionsOf } from "../../model/backups/dataPlace";
-import { seemsToUseSqlite, sqlitePatterns } from "../../model/images/sqliteUsers";
 
 type Finding = readonly [key: string, cause: string, edit: string];
 
@@ -58,19 +57,7 @@ function containerFindings(app: App, container: AppContainer): readonly Finding[
     const edit = `${scriptFix}, or list the volume in 'skipBackup',`;
     return [[keyIn(container, "image"), cause, edit]];
   }
-  const files = container.role === "main" ? Object.values({ ...app.files, ...app.templates }) : [];
-  const injected = Object.keys({ ...app.extension?.env, ...app.extension?.secrets });
-  const settings = [
-    optionsOf(container),
-    ...Object.keys(container.secrets ?? {}),
-    ...injected,
-    ...files,
-  ];
-  if (app.sqlite !== undefined || !seemsToUseSqlite(container.image, settings.join("\n")))
-    return [];
-  const patterns = sqlitePatterns(mounts.map(({ written }) => written));
-  const edit = `add 'sqlite: [${patterns.join(", ")}]', or 'sqlite: []' if it has none,`;
-  return [["sqlite", "the application seems to write to SQLite meanwhile", edit]];
+  return [];
 }
 
 /** Warns of each database on a volume whose backup has no consistent copy. A ready-made application has its copies. */

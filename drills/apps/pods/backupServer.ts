@@ -15,6 +15,7 @@ import { bucketHost, startBucket } from "../../grounds/daemons/volumes/bucket";
 
 export const serverImages: readonly Image[] = [
   { name: images.restic, conda: ["restic>=0.18"], debian: ["jq"] },
+  { name: images.python, conda: ["python=3.15"] },
   { name: images.rclone, conda: ["rclone"] },
 ];
 

@@ -31,6 +31,7 @@ export const options = {
   images: [
     shellImage,
     { name: images.restic, conda: ["restic>=0.18"], debian: ["jq", "util-linux"] },
+    { name: images.python, conda: ["python=3.15"] },
     { name: images.rclone, conda: ["rclone"] },
     { name: images.age, debian: ["age", "bash", "curl", "jq"] },
     postgresImage,

@@ -133,9 +133,15 @@ const backups: Drill<RealNodeStage> = {
   run: async (context) => {
     const claim = savedClaimName({ node: nodeName, directory: "media/own" });
     await inApp(context, "library", "mkdir /media/own; echo own >/media/own/file");
+    // The backup fails unless it copies a new database, which must keep its owner.
+    await inApp(context, "library", "umask 77; printf 'SQLite format 3\\0' >/media/own/store");
     const own = await listing(context, `${beside}/media/own`);
     await hybrid(context, `backup ${sharesNamespace} jellyfin`);
-    await inApp(context, "library", "rm /media/own/file; echo later >/media/library");
+    await inApp(
+      context,
+      "library",
+      "rm /media/own/file /media/own/store; echo later >/media/library",
+    );
     await hybrid(context, `app restore jellyfin --volume ${claim} --replace`);
     context.check("its files", await listing(context, `${beside}/media/own`), own);
     context.check(

@@ -26,6 +26,7 @@ export const options = {
       (name) => ({ name }),
     ),
     { name: images.restic, conda: ["restic>=0.18"], debian: ["jq", "util-linux"] },
+    { name: images.python, conda: ["python=3.15"] },
     { name: images.rclone, conda: ["rclone"] },
     { name: images.age, debian: ["age", "bash", "curl", "jq"] },
     {

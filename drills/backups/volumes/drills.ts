@@ -16,6 +16,7 @@ import { commands, type Context, filesOf, pages, write } from "./owner";
 import { recorded } from "./recorded";
 import { kindsOfDamage, stepsOfRepair } from "./repairs";
 import { loneKey, secondKey } from "./secondKey";
+import { sqliteOfApp, sqliteOfClaim } from "./sqlite";
 import type { Typing, VolumeStage } from "./stage";
 import { successors } from "./successors";
 import { noAnswer, sweeps, unreadableTime } from "./sweep";
@@ -126,6 +127,8 @@ export const drills = [
 
 /** Those of `--long`, which the drill `volumes-long` runs. */
 export const longDrills = [
+  sqliteOfApp,
+  sqliteOfClaim,
   successors,
   slowLine,
   besideOthers,

@@ -26,12 +26,12 @@ import type { VolumeStage } from "./stage";
 
 let runs = 0;
 
-/** Starts the last container of a pod beside the cluster, with another script and more variables. */
+/** Starts the last container of a pod beside the cluster, with more variables, and another script if one is given. */
 export function start(
   { stage }: Context,
   namespace: string,
   pod: JsonObject,
-  script: string,
+  script: string | undefined,
   variables: Readonly<Record<string, string>>,
   volumes: Readonly<Record<string, string>> = {},
 ): { child: ChildProcess; logFile: string } {
@@ -39,7 +39,11 @@ export function start(
   const [own = {}] = objectsAt(pod, "containers");
   const more = Object.entries(variables).map(([name, value]) => ({ name, value }));
   const env = [...objectsAt(own, "env"), ...more];
-  const container = { ...own, env, command: ["/bin/sh", "-c", script] };
+  const command =
+    script === undefined
+      ? [own["command"] ?? [], own["args"] ?? []].flat()
+      : ["/bin/sh", "-c", script];
+  const container = { ...own, env, command };
   const logFile = `${podDirectory}/long-${++runs}.log`;
   const programs = programsOf(textAt(own, "image"));
   const plan = { namespace, objects, pod, container, programs, volumes, logFile };

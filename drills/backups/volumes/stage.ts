@@ -54,7 +54,6 @@ const apps = [
     ...common,
     name: "shop",
     volumes: { "/data": 1 },
-    sqlite: ["/data/**/*.db"],
     backupCopies: {
       "/data/index": 'test ! -e /data/broken; mkdir "$COPY"; echo copied >"$COPY/all"',
     },

@@ -92,6 +92,8 @@ export function keepLogs(directory: string): void {
   cpSync(directory, options.logs, {
     recursive: true,
     filter: (file) =>
-      lstatSync(file).isDirectory() ? !file.endsWith("/data") : /\.(log|cnf|conf)$/.test(file),
+      lstatSync(file).isDirectory()
+        ? !/(\/data|--copies)$/.test(file)
+        : /\.(log|cnf|conf)$/.test(file),
   });
 }

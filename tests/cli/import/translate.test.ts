@@ -309,23 +309,6 @@ it("finds a service in another letter case, and with a final dot", async () => {
   expect(apps[0]).toMatchObject({ calls: ["search"], env: { A_URL: url, B_URL: url } });
 });
 
-it("names the databases of SQLite for the backup, unless the program has a server", async () => {
-  const { apps } = await imported({
-    "compose.yaml": `
-services:
-  kuma: { image: "louislam/uptime-kuma:2.0.2", volumes: ["kuma:/app/data"] }
-  wiki:
-    image: vikunja/vikunja:1.0.0
-    environment: { VIKUNJA_DATABASE_TYPE: mysql }
-    volumes: ["files:/files"]
-`,
-  });
-  expect(apps.map(({ sqlite }) => sqlite)).toEqual([
-    ["/app/data/**/*.db", "/app/data/**/*.sqlite*"],
-    undefined,
-  ]);
-});
-
 it("gives graphics and sticks their keys, and reports each other device", async () => {
   const stick = "/dev/serial/by-id/usb-Nabu_Casa_00:12:4b-if00";
   const list = [

@@ -2,7 +2,11 @@ import { findClaims, reportKeyOf } from "../../../cli/backups/data/claims/search
 import { writerOf } from "../../../cli/backups/data/claims/claimHolder";
 import { inTurns } from "../../../cli/backups/data/claims/holders";
 import { podProgram, podTemplates, searchProgram } from "../../../components/backup/claims/search";
-import { backupMark, savedDirectoryMark } from "../../../config/model/cluster/claimBackups";
+import {
+  backupMark,
+  savedDirectoryMark,
+  scratchGiB,
+} from "../../../config/model/cluster/claimBackups";
 import { reportsOf } from "../../../config/model/backups/reports";
 import {
   type Json,
@@ -145,6 +149,19 @@ it("runs as the user of a tenant's container, on its node, and records the claim
   });
 });
 
+it("keeps the copies of a tenant's SQLite within its quota, and gives other claims more room", async () => {
+  const items = await search([claim("alice", "files"), claim("blog", "files")]);
+  const rooms = items.map((item) => {
+    const [step] = objectsAt(item, "pod", "spec", "initContainers");
+    const roomGiB = Number(textAt(objectsAt(step, "env")[0], "value")) / 2 ** 30;
+    return [roomGiB, textAt(step, "resources", "limits", "ephemeral-storage")];
+  });
+  expect(rooms).toEqual([
+    [1, `${scratchGiB}Gi`],
+    [32, "34Gi"],
+  ]);
+});
+
 it("runs as root where Pod Security allows it, and on any node after the pod has ended", async () => {
   const ended = pod("blog", "data", { status: { phase: "Succeeded" } });
   const [item] = await search([claim("blog", "data")], [ended]);
@@ -211,8 +228,9 @@ it("reads a share on a machine as root, and only the marked directory", async ()
       spec: { accessModes: ["ReadWriteMany"], storageClassName: "shared" },
     });
   const items = await search([share("a-nfs"), share("b-whole", "."), share("c-part", "photos")]);
-  const subPathOf = ({ pod: one }: JsonObject): string =>
-    textAt(objectsAt(objectsAt(one, "spec", "containers")[0], "volumeMounts")[1], "subPath");
+  const subPathOf = ({ pod: one }: JsonObject, key = "containers"): string =>
+    textAt(objectsAt(objectsAt(one, "spec", key)[0], "volumeMounts")[1], "subPath");
+  expect(items.map((one) => subPathOf(one, "initContainers"))).toEqual(["", "", "photos"]);
   expect(items.map((one) => [one["user"], subPathOf(one)])).toEqual([
     [undefined, ""],
     [0, ""],

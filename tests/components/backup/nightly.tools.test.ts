@@ -195,7 +195,13 @@ describe("a backup of several days", () => {
     expect([code, changes]).toEqual([0, ["POST", "DELETE"]]);
   });
 
+  const copying = {
+    status: { phase: "Pending", initContainerStatuses: [{ state: { running: {} } }] },
+  };
+
   it.each([
+    [[copying, copying, succeeded], undefined],
+    [[copying], "the copy of its databases does not end"],
     [["no answer", "no answer", succeeded], undefined],
     [["no answer"], "no answer"],
     [['pods "pod" not found', succeeded], 'pods "pod" not found'],

@@ -43,6 +43,11 @@ const accepted: readonly Accepted[] = [
   { codes: [2254], lines: /in \$BUCKETS\)/, reason: "the variable is a pattern" },
   { codes: [3045], lines: /ulimit -n/, reason: "dash and BusyBox have this option" },
   {
+    codes: [3045],
+    lines: /read -r -d '' file/,
+    reason: "only the BusyBox of restic's image gets here",
+  },
+  {
     codes: [2044, 2046],
     lines: /\$\(find (\/logins|"\$volume" -mindepth 1 -type d -user 0)/,
     reason: "the names of logins and of mount points have no spaces",
