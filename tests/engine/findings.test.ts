@@ -126,7 +126,9 @@ describe("the printed exemptions", () => {
   it("hold after an edit has shifted the lists", () => {
     const apps = faults.apps.toReversed();
     const login = { ...faults.login, people: faults.login.people.toReversed() };
-    expect(pathsWith({ ...faults, apps, login, policy: { exemptions } })).toEqual([locale]);
+    expect(pathsWith({ ...faults, apps, login, policy: { exemptions } })).toEqual([
+      "apps[3].database.locale",
+    ]);
   });
 
   it("allow nothing once they have expired", () => {

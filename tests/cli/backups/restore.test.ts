@@ -14,6 +14,7 @@ import * as scripts from "../../../components/apps/backupScripts";
 import { backupLabel } from "../../../components/backup/names";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { closeFakes } from "../../support/fakeCluster";
+import { databasePod } from "../../support/lostDatabase";
 import { fakeMachine } from "../../support/runHybrid";
 import { backupAt, BackupCluster, bucket, holder, scriptOf, wiki } from "./cluster";
 
@@ -215,6 +216,16 @@ describe("hybrid app restore", () => {
       "verify bucket k4",
       "verify database 2024-12-02T09:00:00.000Z",
     ]);
+  });
+
+  it("names a database on no volume in the pod that it stops, and goes on", async () => {
+    const cluster = await BackupCluster.start(sections);
+    const labels = { "app.kubernetes.io/name": "wiki" };
+    cluster.api.set("/api/v1/namespaces/wiki/pods/wiki-1", databasePod(""), {
+      metadata: { labels },
+    });
+    const { output, error } = await restored({ cluster });
+    expect([error, output]).toEqual(["", expect.stringMatching(/'db', in .* is on no volume/)]);
   });
 
   it("restores for a script only the missing files, and names the rest", async () => {

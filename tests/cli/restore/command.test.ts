@@ -6,6 +6,7 @@ import { journalName, recordName, unjoinedNodes } from "../../../config/base/pul
 import { objectAt } from "../../../config/base/json";
 import type { FakeProgram } from "../../support/runHybrid";
 import { homeNode } from "../../support/settings";
+import { databasePod, databasePodPath } from "../../support/lostDatabase";
 import { closeFakeNodes, FakeNodes, worker } from "../maintenance/fakeNodes";
 
 let fake: FakeNodes;
@@ -125,6 +126,12 @@ describe("hybrid restore", () => {
       expect(fake.actions).toEqual([]);
       expect((await restore("--yes")).output).toContain("main: restored");
       expect([fake.actions, hasEnded()]).toEqual([["reboot", "deploy"], true]);
+    });
+
+    it("names a database on no volume before the question, and needs no dump", async () => {
+      fake.cluster.set(databasePodPath, databasePod("worker"));
+      const { output } = await restore("--yes");
+      expect(output).toMatch(/of 'db' .* is on no volume.*Continue the restore.*main: restored/s);
     });
 
     it("takes its silence for usual while no control plane runs, and still names the GPU", async () => {
