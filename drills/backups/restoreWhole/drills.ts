@@ -11,7 +11,7 @@ export const scenarios: readonly Scenario[] = [confirmedBackups, ...disturbances
 
 export const missingForRestore = (): readonly string[] => [
   ...missingPrerequisites({
-    commands: { ...containerCommands, rclone: "rclone", jq: "jq" },
+    commands: { ...containerCommands, rclone: "rclone", jq: "jq", python3: "python3" },
     programs: [resticProgram, "gofakes3", "pulumi", "kube-apiserver", "talosctl", "kubectl"],
   }),
   ...(process.platform !== "linux" || (process.getuid?.() === 0 && hasUsers())

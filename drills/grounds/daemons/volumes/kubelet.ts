@@ -11,6 +11,7 @@ import {
   objectsAt,
   textAt,
 } from "../../../../config/base/json";
+import { repositoryOf } from "../../../../config/model/images/imageName";
 import { messageOf } from "../../../../config/base/messageOf";
 import { onSite } from "../../../../config/base/kubernetes/siteLabel";
 import { timings } from "../../../../lab/controlPlane/timing";
@@ -40,6 +41,9 @@ const node = {
   capacity: { cpu: 8, memoryMiB: 16_384, pods: 110 },
 };
 
+/** The cluster of an earlier release has another tag. */
+const isPython = (image: string): boolean => repositoryOf(image) === repositoryOf(images.python);
+
 /** The files of the programs of each image that really runs. The applications' image has only BusyBox. */
 export const programsOf = (image: string): Readonly<Record<string, string>> =>
   ({
@@ -49,8 +53,7 @@ export const programsOf = (image: string): Readonly<Record<string, string>> =>
     [images.age]: Object.fromEntries(
       ["age", "bash", "curl", "jq"].map((name) => [name, `/usr/bin/${name}`]),
     ),
-    [images.python]: { python3: "/usr/bin/python3" },
-  })[image] ?? {};
+  })[image] ?? (isPython(image) ? { python3: "/usr/bin/python3" } : {});
 
 /** The containers share /dev with the machine. */
 const inTmp = (text: string): string =>
