@@ -56,12 +56,19 @@ function matcherOf(globs: readonly unknown[]): RegExp {
   );
 }
 
+export interface RunScope extends Scope {
+  /** Whether the command is `up` or `preview`. */
+  readonly isUpdate: boolean;
+  /** Whether the run may create or change a resource. It also changes what an excluded resource needs. */
+  readonly includes: (urn: string) => boolean;
+}
+
 /** @param resources in the order of the state, so each follows its dependencies */
 export function scopeOf(
   given: readonly string[],
   env: NodeJS.ProcessEnv,
   resources: readonly Deployed[],
-): Scope {
+): RunScope {
   const ofVariables = Object.entries(env).flatMap(([key, value = ""]) => {
     const option = /^PULUMI_OPTION_(.+)/.exec(key)?.[1]?.toLowerCase().replaceAll("_", "-");
     return option && value ? value.split(",").map((item) => `--${option}=${item}`) : [];
@@ -92,13 +99,20 @@ export function scopeOf(
     if (exclude.test(resource.urn) || excluded.has(resource.urn))
       for (const urn of [resource.urn, ...needsOf(resource)]) excluded.add(urn);
   }
+  const isUpdate = /^(up|pre)/.test(command ?? "up");
   // With dependents, an exclusion spreads through the stack resource to all others.
-  const isUpdate =
-    /^(up|pre)/.test(command ?? "up") && !(isSet("exclude-dependents") && excluded.size > 0);
+  const canDelete = isUpdate && !(isSet("exclude-dependents") && excluded.size > 0);
   // An unfinished replacement has deleted it. The engine only forgets it, also if it is protected.
-  for (const resource of resources) if (resource.pendingReplacement) targeted.delete(resource.urn);
+  const gone = new Set(resources.filter((one) => one.pendingReplacement).map(({ urn }) => urn));
+  const known = new Set(resources.map(({ urn }) => urn));
+  // The state does not tell what a new resource depends on.
+  const mayBeTargeted = (urn: string): boolean =>
+    targets.length === 0 || target.test(urn) || isSet("target-dependents");
   return {
-    deletes: (urn) => isUpdate && targeted.has(urn) && !excluded.has(urn),
+    isUpdate,
+    includes: (urn) =>
+      (known.has(urn) ? targeted.has(urn) : mayBeTargeted(urn)) && !exclude.test(urn),
+    deletes: (urn) => canDelete && targeted.has(urn) && !gone.has(urn) && !excluded.has(urn),
     // A preview does not save its refresh, which can drop a protected resource.
     protects: !isSet("ignore-protect") && !(isSet("refresh") && pulumi.runtime.isDryRun()),
   };

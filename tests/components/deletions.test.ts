@@ -130,3 +130,19 @@ it.each([
   const resources = [provider.urn, "other"].map((urn) => ({ urn, type: "" }));
   expect(scopeOf(line.split(" "), env, resources).deletes(provider.urn)).toBe(expected);
 });
+
+it.each([
+  ["up", ["parent", "child", "new"]],
+  ["up --target parent", ["parent"]],
+  ["up --target parent --target-dependents", ["parent", "child", "new"]],
+  ["up --target new", ["new"]],
+  ["up --exclude child", ["parent", "new"]],
+  ["up --exclude child --exclude-dependents", ["parent", "new"]],
+])("knows which resources 'pulumi %s' can change", (line, expected) => {
+  const resources = [
+    { urn: "parent", type: "" },
+    { urn: "child", type: "", parent: "parent" },
+  ];
+  const { isUpdate, includes } = scopeOf(line.split(" "), {}, resources);
+  expect([isUpdate, ["parent", "child", "new"].filter(includes)]).toEqual([true, expected]);
+});
