@@ -21,6 +21,7 @@ import { rejectDriverChange } from "../deletions/csiDriver";
 import { clusterCount, ofCluster } from "../run/ofCluster";
 import { versionChange } from "../talos/versions";
 import { rejectLeavingMembers } from "./leavingMembers";
+import { rejectDuringDestruction } from "./unfinishedDestruction";
 import { rejectDuringRestore } from "./unfinishedRestore";
 
 /** The error for versions that only `hybrid upgrade` may apply to the deployed nodes of the stack file. */
@@ -86,6 +87,7 @@ async function checkChanges(
     [...components.keys()],
     clusterCount(),
   );
+  rejectDuringDestruction(all, stack);
   await rejectDuringRestore(resources, stack);
   const read = deployedStackOf(resources, settings.helmValues);
   // A component that the program creates later starts another check, which judges its section.

@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { FixableError } from "../../../config/base/fixableError";
 import type { ExportedState, StateResource } from "../../../config/base/pulumi/state";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { unfinishedDestruction } from "../../../config/deployed/state/destruction";
 import { withNewLine } from "./generation";
 import { withResources } from "./stateEdits";
 
@@ -69,12 +69,6 @@ export function withDestruction(
   return withNewLine(withResources(state, resources));
 }
 
-/** The state no longer has the content of the cluster, so a deployment would bootstrap nodes that still run. */
 export function refuseDuringDestruction(state: ExportedState, stack: string): void {
-  if (destructionIn(state) === undefined) return;
-  throw new FixableError(
-    `${stack}: its destruction has not ended. Nothing was deployed`,
-    `hybrid destroy --stack ${stack}. ` +
-      "To keep the cluster instead: docs/runbooks/leave.md#after-an-interruption",
-  );
+  if (destructionIn(state) !== undefined) throw unfinishedDestruction(stack);
 }
