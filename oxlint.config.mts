@@ -172,7 +172,7 @@ const componentOrder = `
   run/ kubernetes/ overrides/ helm/ workloads/ keys/ certificates/ uploads/
   etcd/ talos/ gate/ machines/
   gateway/ features/ dns/ vault/ secrets/ inference/ routing/ home/ backup/ platform/ apps/
-  deletions/ guards/
+  deletions/ guards/ protection/
   cluster/ talosNode.ts members/ hybridCluster.ts
   services/ vault.ts galeraDns.ts gpuInference.ts app.ts
   stack/ program.ts`

@@ -94,6 +94,7 @@ export class HybridCluster extends pulumi.ComponentResource {
     const members = clusterMembers(name, { settings, auth, upgrade, mtu: this.mtu }, this);
     this.#members = members;
     this.nodes = members.nodes.map(summaryOf);
+    args.backupFolder?.markAfter(members.bootstrap, auth.seed);
 
     // The access to both APIs.
     const access = clusterAccess({ settings, auth, members, now: new Date() });

@@ -8,6 +8,7 @@ import { reportVolumeProblems } from "./apps/guard";
 import { guardChanges } from "./guards/changeGuard";
 import { HybridCluster } from "./hybridCluster";
 import { vendorProviders } from "./machines/vendorProviders";
+import { watchForBackups } from "./protection/backups";
 import { requireCheckpoints } from "./run/checkpoints";
 import { requireMigratedState } from "./run/migration";
 import { createApplications } from "./stack/applications";
@@ -49,8 +50,9 @@ function createResources(features: Features): StackOutputs {
   });
 
   const stack = { settings, secrets, cluster };
+  const takeBackups = watchForBackups(settings);
   const services = createServices(stack);
-  const applications = createApplications(stack, services, providers);
+  const applications = createApplications(stack, services, providers, takeBackups);
 
   const { dns, vault, etcdSnapshots, inference } = services;
   return withoutUndefined({

@@ -32,6 +32,10 @@ export interface ContextRequest extends Pick<
   readonly rewritesStackFile?: boolean | undefined;
   readonly isVerbose?: boolean;
   readonly printsJson?: boolean;
+  /** In place of the stack file and the backend, for a step that the program starts. */
+  readonly given?: Pick<StackContext, "settings" | "pulumi"> & {
+    readonly secrets: Readonly<Record<string, string>>;
+  };
 }
 
 /** The commands of Pulumi that leave the state as it is. */
@@ -39,7 +43,7 @@ const readsOnly = /^(version|whoami|config|preview|stack (export|output|ls|histo
 
 /** The context of a stack on a machine. It reads nothing yet. */
 export function openContext(request: ContextRequest, machine: Machine): StackContext {
-  const { directory, stack, interruption, atEnd } = request;
+  const { directory, stack, interruption, atEnd, given } = request;
   const { streams } = machine;
   const terminal = new Terminal(streams, interruption);
   const progress = new Progress({
@@ -59,6 +63,7 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
   };
   const pulumi = once(
     () =>
+      given?.pulumi ??
       new PulumiCli({
         stack,
         cwd: directory,
@@ -68,13 +73,15 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
   );
   const state = new StackState(pulumi, request);
   const findings: StandingFinding[] = [];
-  const settings = once(() =>
-    readSettings(directory, stack, {
-      ...request,
-      warn: terminal.warn,
-      onFinding: (finding) => findings.push(finding),
-      readState: state.resourcesNow,
-    }),
+  const settings = once(
+    () =>
+      given?.settings ??
+      readSettings(directory, stack, {
+        ...request,
+        warn: terminal.warn,
+        onFinding: (finding) => findings.push(finding),
+        readState: state.resourcesNow,
+      }),
   );
   // Standard output can be a log or a dump. On a terminal, the line replaces the status line of a phase.
   const aside = (line: string): void => {
@@ -112,7 +119,7 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
         return [];
       }
     },
-    secrets: once(() => decryptedSecrets(context)),
+    secrets: once(async () => given?.secrets ?? (await decryptedSecrets(context))),
     state,
     get cluster() {
       return cluster();

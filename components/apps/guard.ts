@@ -173,11 +173,16 @@ async function checkApps(settings: Settings, refusesOnlyData = false): Promise<v
  * application changes before that.
  *
  * @param ownCode result of the owner's code, which can add applications until it resolves
+ * @param beforeChanges runs once the applications are accepted. Its error refuses the run
  */
-export function guardApps(settings: Settings, ownCode?: unknown): void {
+export function guardApps(
+  settings: Settings,
+  ownCode?: unknown,
+  beforeChanges?: () => Promise<void>,
+): void {
   const declarations = declarationsOf(settings);
   declarations.ownCode = ownCode;
-  const checked = checkApps(settings);
+  const checked = checkApps(settings).then(beforeChanges);
   // Asynchronous code can await a resource, so then only the applications wait.
   declarations.accepted = ownCode instanceof Promise ? checked.catch(refuse) : guardRun(checked);
 }

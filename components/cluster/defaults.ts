@@ -6,7 +6,7 @@ import { gatewayApiChart } from "../../config/base/kubernetes/gatewayApiChart";
 import { generatorContract } from "../../config/model/nodes/talosLibrary";
 import { hasAccountAt, hasSite } from "../../config/model/nodes/topology";
 import { parsePath } from "../../config/problems/problem";
-import { guarded, guardRun } from "../../config/problems/refusal";
+import { guarded, guardRun, refuse } from "../../config/problems/refusal";
 import { hasEngine, isInline, ofRun } from "../../config/base/pulumi/run";
 import { keyName, warn } from "../../config/problems/wording";
 import type { Settings } from "../../config/sections/settings";
@@ -34,6 +34,7 @@ import { annotateObjects } from "../kubernetes/transformations";
 import { PersistentAuth } from "./persistentAuth";
 import { withHelmValues } from "../helm/charts";
 import { providerAt } from "../machines/vendorProviders";
+import { BackupFolder } from "../protection/folder";
 import { rejectOtherArguments, requireArguments } from "../run/arguments";
 
 type Key = SecretKey | BackupSecretKey | VaultSecretKey | "dnsToken";
@@ -189,6 +190,7 @@ function createDefaultAuth(
   settings: Settings,
   secrets: ClusterSecrets,
   clusterOpts: pulumi.ResourceOptions,
+  afterChecks: pulumi.ResourceOptions,
 ): PersistentAuth {
   return new PersistentAuth(
     `${name}-auth`,
@@ -199,7 +201,7 @@ function createDefaultAuth(
       unsealKeyCount: settings.vault.unseal.keyNumber,
       keyNumbers: settings.keyNumbers,
     },
-    authOptions(clusterOpts),
+    { ...authOptions(clusterOpts), ...afterChecks },
   );
 }
 
@@ -261,6 +263,25 @@ function warnOfArguments(
   }
 }
 
+/** Starts the check of the backups' folder. @returns also the options of a resource that waits for it */
+function guardFolder(
+  name: string,
+  { auth, secrets = {} }: HybridClusterInputs,
+  settings: Settings,
+): readonly [BackupFolder | undefined, pulumi.ResourceOptions] {
+  const key = {
+    backupAccessKeyId: secretIfSet(secrets, "backupAccessKeyId"),
+    backupSecretKey: secretIfSet(secrets, "backupSecretKey"),
+  };
+  const authName = auth ? pulumi.resourceName(auth) : `${name}-auth`;
+  const folder = BackupFolder.open(settings, key, [name, authName]);
+  if (folder === undefined) return [undefined, {}];
+  // A key in the arguments can come from a resource of the owner, which must then not wait for the check.
+  const isArgument = (secrets.backupAccessKeyId ?? secrets.backupSecretKey) !== undefined;
+  const passed = isArgument ? folder.checked.catch(refuse) : guardRun(folder.checked);
+  return [folder, { dependsOn: passed.then<pulumi.Resource[]>(() => []) }];
+}
+
 /** What a cluster is created from: its arguments with their defaults. */
 export interface CompletedCluster {
   readonly settings: Settings;
@@ -269,6 +290,8 @@ export interface CompletedCluster {
   readonly hcloudCsiToken: pulumi.Output<string> | undefined;
   readonly gatewayApiChart: string;
   readonly upgrade: HeldVersions | undefined;
+  /** Set if this run checks and marks the folder of the backups itself. */
+  readonly backupFolder: BackupFolder | undefined;
   readonly opts: pulumi.ComponentResourceOptions;
 }
 
@@ -296,11 +319,15 @@ export function completeCluster(
   // The guards, for which the resources wait.
   void guardCluster(settings, upgrade, [name, `${name}-auth`]);
   void guardRun(guardAppData(settings));
+  const [backupFolder, afterChecks] = upgrade
+    ? [undefined, {}]
+    : guardFolder(name, inputs, settings);
   warnOfArguments(inputs, settings, upgrade);
 
   // The resources beside the cluster.
   const providers = withoutProvider.map(({ site }) => providerAt(site, settings, tokens));
-  const auth = inputs.auth ?? createDefaultAuth(name, settings, secrets, opts);
+  const auth = inputs.auth ?? createDefaultAuth(name, settings, secrets, opts, afterChecks);
+  const ownOpts = pulumi.mergeOptions(withProviders(opts, providers), afterChecks);
 
   return {
     settings,
@@ -308,6 +335,7 @@ export function completeCluster(
     hcloudCsiToken: tokens.hcloudCsiToken,
     gatewayApiChart: chart,
     upgrade,
-    opts: componentOptions(withProviders(opts, providers), settings.helmValues),
+    backupFolder,
+    opts: componentOptions(ownOpts, settings.helmValues),
   };
 }

@@ -29,11 +29,16 @@ export interface Applications {
   readonly custom: unknown;
 }
 
-/** Creates the applications of the stack file, and runs `custom/index.ts`, which can add others. */
+/**
+ * Creates the applications of the stack file, and runs `custom/index.ts`, which can add others.
+ *
+ * @param takeBackups runs before an application changes
+ */
 export function createApplications(
   { settings, secrets, cluster }: Stack,
   { vault, features, featureSecrets, backupServer }: Services,
   providers: VendorProviders,
+  takeBackups: () => Promise<void>,
 ): Applications {
   const { name } = settings.cluster;
   const afterVaultAnd = (others: readonly pulumi.Resource[]): CustomContext["inCluster"] => ({
@@ -78,7 +83,7 @@ export function createApplications(
   });
 
   // These wait until that code has declared all its applications.
-  guardApps(settings, custom);
+  guardApps(settings, custom, takeBackups);
   // `guardApps` reports a failure of the owner's code.
   allDeclared(settings).then(
     () => cluster.auth.keys.warnOfUnusedNumbers(),

@@ -66,6 +66,9 @@ export function guardRun<Result>(check: Promise<Result>): Promise<Result> {
   return passed;
 }
 
+/** Resolves once the checks that the program has started so far have passed. */
+export const earlierChecks = (): Promise<unknown> => Promise.all(run().checks);
+
 /** The options of a resource that waits for the checks that the program has started before its next `await`. */
 export function guarded<Options extends pulumi.ResourceOptions>(opts?: Options): Options {
   const dependsOn = Promise.resolve(run().checks)

@@ -10,6 +10,7 @@ import path from "node:path";
 import { type Document, parseDocument } from "yaml";
 import { shellWord } from "../../cli/base/terminal/shell";
 import type { RunResult } from "../../config/base/processes";
+import { skipVariable } from "../../config/base/pulumi/skippedSteps";
 import { program, root } from "../../config/base/root";
 import type { Finished, Lab, LabNetworks } from "../../lab/lab";
 import { fillToolCache } from "../../tests/support/toolCache";
@@ -82,7 +83,11 @@ export class Owner {
       writeFileSync(path.join(folder("bin"), name), script, { mode: 0o700 });
     }
     fillToolCache(folder("cache"));
-    const { PULUMI_CONFIG_PASSPHRASE: _passphrase, ...env } = forOperators.env;
+    const {
+      PULUMI_CONFIG_PASSPHRASE: _passphrase,
+      [skipVariable]: _skipped,
+      ...env
+    } = forOperators.env;
     this.env = {
       ...env,
       ...variables,

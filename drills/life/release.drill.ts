@@ -4,6 +4,7 @@ import { dnsNamespace, pdnsLabels } from "../../components/dns/names";
 import { Connection } from "../../components/kubernetes/connection";
 import { backupNamespace } from "../../config/model/backups/server";
 import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/base/json";
+import { skipVariable } from "../../config/base/pulumi/skippedSteps";
 import { readStackFile } from "../../config/file/stackFile";
 import { etcdEvents } from "../../simulation/talos/records";
 import type { ApiClient } from "../../lab/kubernetes/apiClient";
@@ -151,7 +152,9 @@ const byHybrid: Way = {
 const byPulumi: Way = {
   command: "pulumi up",
   deploy: async (context, owner) => {
-    requireEnd(context, await owner.shell(plainUp, {}), 0, "hybrid-cluster@");
+    // As for `hybrid up`. The drill `plain-pulumi` has real data.
+    const variables = { [skipVariable]: "backup" };
+    requireEnd(context, await owner.shell(plainUp, variables), 0, "hybrid-cluster@");
   },
 };
 

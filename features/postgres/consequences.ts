@@ -15,7 +15,7 @@ export const postgresConsequences = (
       wanted: backup,
       jobs: /:feature:postgres\$.*:CronJob::/,
       afterMove:
-        "'hybrid up' takes a base backup there; after 'pulumi up', run 'hybrid backup'. Until then, no new moment can be restored",
+        "the deployment takes a base backup there. Until then, no new moment can be restored",
       retention: /nretention=(\d+)d/,
     },
     resources,

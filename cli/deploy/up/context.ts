@@ -12,6 +12,8 @@ export interface UpContext extends StackContext {
   readonly skipsBackupOf?: readonly string[];
   /** Whether the vendors are simulated, as in `hybrid lab`: placeholders are accepted, and there is no data to protect. */
   readonly isSimulated?: boolean;
+  /** Whether the program takes this step for plain Pulumi, which has no option of `hybrid up`. */
+  readonly isPlain?: boolean;
 }
 
 /** Whether a person answers the questions: on a terminal, and without `--yes`. */

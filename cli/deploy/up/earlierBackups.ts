@@ -1,4 +1,5 @@
 import { changeCommand } from "../../../config/problems/fix";
+import { waiverText } from "../../../config/base/pulumi/skippedSteps";
 import type { ExportedState } from "../../../config/base/pulumi/state";
 import { isMachineResource } from "../../../config/base/pulumi/resourceTypes";
 import { ageRows, type StoredData, storedData, unreadableBuckets } from "../../backups/data/stored";
@@ -30,11 +31,15 @@ function restoreAdvice(stack: string, state: ExportedState): string {
     : "run 'hybrid restore' in an empty folder, with the sheet of that cluster";
 }
 
-/** @throws Error that offers a restore and a new prefix, if there is a backup */
+/**
+ * @param otherWays further lines of the error
+ * @throws Error that offers a restore and a new prefix, if there is a backup
+ */
 export function refuseEarlierBackups(
-  { stack, now }: UpContext,
+  { stack, now, isPlain }: UpContext,
   state: ExportedState,
   earlier: readonly StoredData[],
+  otherWays: readonly string[] = [],
 ): void {
   const found = earlier.filter(({ newest }) => newest !== undefined);
   if (found.length === 0) return;
@@ -49,25 +54,27 @@ export function refuseEarlierBackups(
       table(ageRows(found)),
       "The new cluster would start empty, and write its backups among them. Nothing was deployed.",
       `Fix: to get this data back, ${restoreAdvice(stack, state)}`,
-      "To start empty instead, set a new prefix, and run 'hybrid up' again:",
+      `To start empty instead, set a new prefix, and run '${isPlain ? "pulumi" : "hybrid"} up' again:`,
       ...new Set(changes),
       "These backups then stay under the former prefix: docs/runbooks/leave.md#start-empty",
+      ...otherWays,
     ].join("\n"),
   );
 }
 
 /** @throws Error if a bucket is unreadable, because it may have such backups */
 export function refuseUnreadableBuckets(
-  { stack }: UpContext,
+  { stack, isPlain }: UpContext,
   earlier: readonly StoredData[],
 ): void {
   const causes = unreadableBuckets(earlier);
   if (causes.length === 0) return;
+  const again = isPlain ? waiverText(["bucket"]) : `hybrid up --stack ${stack} --skip-check bucket`;
   throw new Error(
     [
       ...causes,
       "So it is unknown whether an earlier cluster has backups there. Nothing was deployed.",
-      `If there are none, deploy without this check: hybrid up --stack ${stack} --skip-check bucket`,
+      `If there are none, deploy without this check: ${again}`,
     ].join("\n"),
   );
 }

@@ -10,7 +10,6 @@ import { exitCodes } from "../../base/command/exitCodes";
 import { statusThrough } from "../../health/status/clusterStatus";
 import { hasFailedDeployment } from "../../health/status/report";
 import type { Snapshot } from "../../health/status/snapshot";
-import { claimFolder } from "../../stack/bucket/owner";
 import { writeCredentials } from "../../stack/cluster/credentials";
 import { backUpAfterRun } from "./backup";
 import { repeatRequests, resolvingNames } from "./certificateRequests";
@@ -19,6 +18,7 @@ import { completeRecords } from "./dnsRecords";
 import { takeFirstBaseBackups } from "./firstBaseBackups";
 import { removeGatekeeperPolicies } from "./gatekeeperPolicies";
 import { releaseLeftRoom } from "./leftRoom";
+import { markFolder } from "./markFolder";
 import type { Prepared } from "./prepare";
 import { resultScreen, vaultSetupFile } from "./result";
 import { uncoveredClaimTasks } from "./uncoveredClaims";
@@ -28,15 +28,6 @@ function writeVaultSetup({ directory, stack }: UpContext, script: string): void 
   const file = path.join(directory, vaultSetupFile(stack));
   mkdirSync(path.dirname(file), { recursive: true });
   writeFileSync(file, script);
-}
-
-/** The next run tries again, and the doctor reports a bucket that does not answer. */
-async function markFolder(context: UpContext): Promise<void> {
-  await claimFolder(context).catch((error: unknown) => {
-    context.progress.say(
-      `warning: the folder of hybrid:backup is not marked as this cluster's: ${messageOf(error)}`,
-    );
-  });
 }
 
 async function requestCertificates(

@@ -1,32 +1,14 @@
 // @lazyImports
 import { messageOf } from "../../../config/base/messageOf";
-import { valueAt } from "../../../config/base/values";
+import { movesArchive } from "../../../config/deployed/state/archive";
 import { failedOf, forEachHolder, type Task } from "../../backups/data/each";
 import type { Holder, Log } from "../../backups/data/holder";
 import { findHolders, searchesOf } from "../../backups/data/searches";
 import { mayPass, NotYet, type Wait } from "../../base/wait";
-import type { Plan, ResourceState } from "../guard/plan";
 import type { UpContext } from "./context";
-import { inOwnCluster } from "./updateBackups";
+import { type Changes, inOwnCluster } from "./updateBackups";
 
 /* WAL in a new place restores nothing until a base backup is there too. */
-
-const placeOf = (store: ResourceState | undefined): string =>
-  JSON.stringify(
-    ["endpointURL", "destinationPath"].map((key) =>
-      valueAt(store?.inputs, "spec", "configuration", key),
-    ),
-  );
-
-/** Whether a plan gives a running PostgreSQL its first bucket, or another one. A new cluster backs itself up. */
-export function movesArchive({ resources }: Pick<Plan, "resources">): boolean {
-  const ofKind = (kind: string) =>
-    resources.filter(({ urn }) => urn.includes(":feature:postgres$") && urn.includes(`:${kind}::`));
-  return (
-    ofKind("Cluster").some(({ before, after }) => before !== undefined && after !== undefined) &&
-    ofKind("ObjectStore").some(({ before, after }) => after && placeOf(before) !== placeOf(after))
-  );
-}
 
 /** The instances may have to restart, and for some seconds their archiver still uses the former place. */
 const patience = { pollSeconds: 15, seconds: 600 };
@@ -54,7 +36,7 @@ export async function backUpInNewPlace(
 }
 
 /** @returns whether each cluster has a base backup in its place, as far as this plan has changed that */
-export async function takeFirstBaseBackups(context: UpContext, plan: Plan): Promise<boolean> {
+export async function takeFirstBaseBackups(context: UpContext, plan: Changes): Promise<boolean> {
   if (!movesArchive(plan)) return true;
   const { settings, stack, progress, interruption } = context;
   const searches = searchesOf(settings).filter(({ what }) => what === "databases");
@@ -70,7 +52,7 @@ export async function takeFirstBaseBackups(context: UpContext, plan: Plan): Prom
   }).catch((error: unknown) => (interruption.aborted ? "interrupted" : messageOf(error)));
   if (cause === undefined) return true;
   progress.say(
-    `\nPostgreSQL has no base backup in its new bucket (${cause}), so nothing can be restored from there. Fix: hybrid postgres backup --stack ${stack}`,
+    `${context.isPlain ? "warning: " : "\n"}PostgreSQL has no base backup in its new bucket (${cause}), so nothing can be restored from there. Fix: hybrid postgres backup --stack ${stack}`,
   );
   return false;
 }

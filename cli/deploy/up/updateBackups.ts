@@ -1,5 +1,7 @@
 // @lazyImports
 import { FixableError } from "../../../config/base/fixableError";
+import type { ResourceChange } from "../../../config/base/pulumi/protectionRequest";
+import { waiverText } from "../../../config/base/pulumi/skippedSteps";
 import { appsIn } from "../../../config/model/apps/resolved";
 import { sharedDirectoriesOf } from "../../../config/model/apps/shares";
 import { dataPlaceOf, hasBackup, lostPlaceOf } from "../../../config/model/backups/databaseServers";
@@ -18,14 +20,18 @@ import { regularOf } from "../../backups/data/selection";
 import { takeBackups } from "../../backups/data/take";
 import { shortId } from "../../backups/data/text";
 import { extended } from "../../stack/context";
-import type { Plan } from "../guard/plan";
 import { imagesOf, versionChanges } from "../preview/versionChanges";
 import { canAsk, type UpContext } from "./context";
 import { type DataPart, goBackText, type Update } from "./goBack";
 
 /* The backup of each application whose version a deployment changes, and of the database servers that it calls. */
 
-export function updatesOf({ resources }: Plan): readonly Update[] {
+/** A plan, or what the program knows of one under plain Pulumi. */
+export interface Changes {
+  readonly resources: readonly ResourceChange[];
+}
+
+export function updatesOf({ resources }: Changes): readonly Update[] {
   const deployed = imagesOf(resources, "before");
   return versionChanges(resources).map((change) => ({
     ...change,
@@ -46,7 +52,7 @@ function isServer({ image, volumes }: App): boolean {
 type Call = readonly [caller: string, server: string];
 
 /** A new version migrates its data in the database servers that it calls too. */
-function callsOf(settings: Settings, { resources }: Plan): readonly Call[] {
+function callsOf(settings: Settings, { resources }: Changes): readonly Call[] {
   const [all, images] = [appsIn(settings), imagesOf(resources, "after")];
   const objects = resources.map(({ after }) => (after?.inputs ?? {}) as Json);
   // An application in TypeScript has a policy in each namespace that it calls.
@@ -94,12 +100,12 @@ function hasUnsavedDatabase(settings: Settings, name: string): boolean {
   return Object.keys(app.volumes).every((path) => app.skipBackup?.includes(path));
 }
 
-function updatedWithServers(context: UpContext, plan: Plan): readonly string[] {
+function updatedWithServers(context: UpContext, plan: Changes): readonly string[] {
   const apps = appsOf(updatesOf(plan));
   return apps.length === 0 ? [] : withServers(context, callsOf(context.settings, plan), apps);
 }
 
-function appsToBackUp(context: UpContext, plan: Plan): readonly string[] {
+function appsToBackUp(context: UpContext, plan: Changes): readonly string[] {
   const { settings } = context;
   const stated = appsIn(settings).map(({ name }) => name);
   const saved = inventoryOf(settings).filter(({ backup }) => backup.by !== "nothing");
@@ -112,7 +118,7 @@ function appsToBackUp(context: UpContext, plan: Plan): readonly string[] {
 }
 
 /** For the question before a deployment: what it backs up first, and what it cannot. */
-export function updateNotes(context: UpContext, plan: Plan): readonly string[] {
+export function updateNotes(context: UpContext, plan: Changes): readonly string[] {
   const { settings } = context;
   const apps = updatedWithServers(context, plan);
   const data = inventoryOf(settings).filter(({ namespace = "" }) => apps.includes(namespace));
@@ -170,9 +176,12 @@ async function requireConsentWithout(
     return context.terminal.requireConsent(`${cause}. Deploy without it?`, context.consent);
   const servers = withServers(context, calls, apps).filter((name) => !apps.includes(name));
   const also = servers.length > 0 ? `, and without that of ${servers.join(", ")}` : "";
+  const again = context.isPlain
+    ? waiverText(apps.map((app) => `backup:${app}`))
+    : `hybrid up --stack ${context.stack}${flags.join("")}`;
   throw new FixableError(
     `${cause}. Nothing was deployed`,
-    `correct the cause above, or deploy without it${also}: hybrid up --stack ${context.stack}${flags.join("")}`,
+    `correct the cause above, or deploy without it${also}: ${again}`,
   );
 }
 
@@ -198,7 +207,7 @@ async function reportPending(
 /** @returns for each application that is backed up, how to go back */
 export async function backUpFound(
   context: UpContext,
-  plan: Plan,
+  plan: Changes,
   { holders, failures }: FoundHolders,
 ): Promise<readonly string[]> {
   const { settings, stack, progress, interruption } = context;
@@ -255,7 +264,7 @@ export async function inOwnCluster<Result>(
  * @returns for each application that is backed up, how to go back
  * @throws Error if a backup has failed, unless the owner deploys without it
  */
-export async function backUpUpdated(context: UpContext, plan: Plan): Promise<readonly string[]> {
+export async function backUpUpdated(context: UpContext, plan: Changes): Promise<readonly string[]> {
   const { interruption } = context;
   const apps = appsToBackUp(context, plan);
   if (apps.length === 0) return [];

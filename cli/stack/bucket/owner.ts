@@ -12,12 +12,15 @@ const markerStart = "cluster-";
 
 export const isMarker = (name: string): boolean => name.startsWith(markerStart);
 
+export const markerOf = (seed: string): string =>
+  markerStart + deriveKey(seed, "backups", "owner").toString("hex", 0, 8);
+
 /** The name of this cluster's file; undefined until a deployment has created the seed. */
 export async function ownMarker({
   state,
 }: Pick<StackContext, "state">): Promise<string | undefined> {
   const seed = seedIn((await state.decrypted()).deployment.resources);
-  return seed && markerStart + deriveKey(seed, "backups", "owner").toString("hex", 0, 8);
+  return seed && markerOf(seed);
 }
 
 /** The folder of the cluster; undefined without `hybrid:backup`. */
@@ -73,10 +76,11 @@ export const namesInFolder = (
 /** Marks the folder as that of this cluster, unless a cluster has done so. @throws UnavailableError */
 export async function claimFolder(
   context: Pick<StackContext, "settings" | "state" | "bucket">,
+  nameOfMarker = ownMarker,
 ): Promise<void> {
   const folder = clusterFolder(context);
   if (folder === undefined || (await namesInFolder(context, folder)).some(isMarker)) return;
-  const marker = await ownMarker(context);
+  const marker = await nameOfMarker(context);
   if (marker === undefined) return;
   await context.bucket
     .folder(folder)

@@ -22,7 +22,7 @@ export function partsOfUrn(urn: string): { readonly type: string; readonly name:
 
 export const resourceNameOf = ({ urn }: Resource): string => nameOfUrn(urn);
 
-export const bootstrapType = "talos:machine/bootstrap:Bootstrap";
+export const bootstrapType: string = resourceType.bootstrap;
 
 /** Undefined until a deployment has bootstrapped etcd. */
 export const bootstrapOf = (resources: readonly Resource[]): Resource | undefined =>

@@ -7,6 +7,7 @@ export const resourceType = {
   persistentAuth: "hybrid:secrets:PersistentAuth",
   vault: "hybrid:secrets:Vault",
   talosNode: "hybrid:cluster:TalosNode",
+  bootstrap: "talos:machine/bootstrap:Bootstrap",
   configurationApply: "talos:machine/configurationApply:ConfigurationApply",
   kubeconfig: "talos:cluster/kubeconfig:Kubeconfig",
   schematic: "talos:imageFactory/schematic:Schematic",

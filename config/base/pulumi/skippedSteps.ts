@@ -19,6 +19,6 @@ export const skipping = (steps: readonly string[]): Readonly<Record<string, stri
   [skipVariable]: [...new Set([...skippedSteps(), ...steps])].join(","),
 });
 
-/** The command line that waives these steps under plain Pulumi. */
-export const waiverCommand = (steps: readonly string[], stack: string): string =>
-  `${skipVariable}=${skipping(steps)[skipVariable] ?? ""} pulumi up --stack ${stack}`;
+/** How to waive these steps under plain Pulumi. The owner's command keeps its options, such as the policy pack. */
+export const waiverText = (steps: readonly string[]): string =>
+  `repeat the command with ${skipVariable}=${skipping(steps)[skipVariable] ?? ""} in its environment`;

@@ -1,6 +1,7 @@
 import type { Backup } from "../../../cli/backups/data/holder";
 import type { PlannedResource } from "../../../cli/deploy/guard/plan";
-import { backUpInNewPlace, movesArchive } from "../../../cli/deploy/up/firstBaseBackups";
+import { backUpInNewPlace } from "../../../cli/deploy/up/firstBaseBackups";
+import { movesArchive } from "../../../config/deployed/state/archive";
 import { ApiError } from "../../../components/kubernetes/connection";
 import { storeSpec } from "../../../features/postgres/backups";
 import { recordedText } from "../../support/recordedState";

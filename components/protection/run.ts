@@ -1,0 +1,94 @@
+// @lazyImports
+import { createInterface } from "node:readline";
+import * as pulumi from "@pulumi/pulumi";
+import { type JsonObject, objectAt, textAt, tryParseJson } from "../../config/base/json";
+import { run } from "../../config/base/processes";
+import type { BackupRequest, FolderRequest } from "../../config/base/pulumi/protectionRequest";
+import { isRepair } from "../../config/base/pulumi/repairRun";
+import { hasEngine, ofRun } from "../../config/base/pulumi/run";
+import { RunError } from "../../config/base/pulumi/runError";
+import { mayConnectTo } from "../../config/base/pulumi/simulatedRun";
+import { isSkipped } from "../../config/base/pulumi/skippedSteps";
+import { exportedResources } from "../../config/base/pulumi/stackState";
+import type { StateResource } from "../../config/base/pulumi/state";
+import { program } from "../../config/base/root";
+import { warn } from "../../config/problems/wording";
+import type { Settings } from "../../config/sections/settings";
+import { engineArguments, type RunScope, scopeOf } from "../deletions/engineScope";
+import type { Deployed } from "../deletions/findings";
+
+/* Under plain Pulumi, the program takes the steps of `hybrid up` that protect data. It runs the command's own code. */
+
+/** What the command line of the engine includes in this run. */
+export const runScope: () => RunScope = ofRun(() =>
+  scopeOf(engineArguments(), process.env, (exportedResources() ?? []) as unknown as Deployed[]),
+);
+
+/** Whether this run changes resources. A preview contacts no bucket, and a repair has its own checks. */
+export const isDeployment = (): boolean =>
+  hasEngine() && !pulumi.runtime.isDryRun() && !isRepair() && runScope().isUpdate;
+
+/** Whether the program must take a step itself. */
+export function takesStep(step: "bucket" | "backup", settings: Settings): boolean {
+  const { backup, cluster, vault, dns, appBackups, features = [] } = settings;
+  const ofFeatures = features.flatMap(({ plan }) => plan.backups ?? []).map(({ bucket }) => bucket);
+  const ofCore = [backup, cluster.etcd.snapshots, vault.snapshots, dns.backup, appBackups];
+  const buckets = [...ofCore, ...ofFeatures].filter((bucket) => bucket !== undefined);
+  return (
+    buckets.length > 0 &&
+    buckets.every(({ endpoint }) => mayConnectTo(endpoint)) &&
+    !isSkipped(step) &&
+    isDeployment()
+  );
+}
+
+/**
+ * Joins the engine's outputs, which are in clear, with the rest of the exported state. If the export fails, the outputs
+ * also stand for the inputs.
+ *
+ * @param deployed type and outputs of each resource, by URN
+ */
+export function stateResources(deployed: JsonObject): readonly StateResource[] {
+  const exported = new Map(
+    (exportedResources() ?? [])
+      .filter((resource) => !("delete" in resource))
+      .map((resource) => [textAt(resource, "urn"), resource]),
+  );
+  return Object.entries(deployed).map(([urn, resource]) => {
+    const outputs = objectAt(resource, "outputs");
+    return { inputs: outputs, ...exported.get(urn), urn, type: textAt(resource, "type"), outputs };
+  });
+}
+
+/** @param line a text as JSON */
+function relay(line: string): Promise<void> {
+  const text = tryParseJson(line);
+  const message = (typeof text === "string" ? text : line).trimEnd();
+  if (message.startsWith("warning: ")) return warn(message.slice("warning: ".length));
+  return pulumi.log.info(message);
+}
+
+/** Runs a step in a process of its own, and prints its progress. @throws RunError with its refusal */
+export async function runStep(
+  request: FolderRequest | BackupRequest,
+  resources: readonly StateResource[],
+): Promise<void> {
+  const done = pulumi.runtime.rpcKeepAlive();
+  const relayed: Promise<void>[] = [];
+  const read = async (input: NodeJS.ReadableStream): Promise<void> => {
+    for await (const line of createInterface({ input })) await relay(line);
+  };
+  try {
+    const { code, stderr } = await run(process.execPath, program("cli/deploy/plain/main.ts"), {
+      input: JSON.stringify({ ...request, stack: pulumi.getStack(), resources }),
+      onStart: ({ stdout }) => stdout && relayed.push(read(stdout)),
+    });
+    await Promise.all(relayed);
+    if (code === 0) return;
+    throw new RunError(
+      stderr.trim() || `the step '${request.step}' has ended with the code ${code}. Fix: run again`,
+    );
+  } finally {
+    done();
+  }
+}

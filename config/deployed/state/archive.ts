@@ -1,0 +1,23 @@
+import type { ResourceChange } from "../../base/pulumi/protectionRequest";
+import { valueAt } from "../../base/values";
+
+const placeOf = (store: ResourceChange["after"]): string =>
+  JSON.stringify(
+    ["endpointURL", "destinationPath"].map((key) =>
+      valueAt(store?.inputs, "spec", "configuration", key),
+    ),
+  );
+
+/** Whether a plan gives a running PostgreSQL its first bucket, or another one. A new cluster backs itself up. */
+export function movesArchive({
+  resources,
+}: {
+  readonly resources: readonly ResourceChange[];
+}): boolean {
+  const ofKind = (kind: string) =>
+    resources.filter(({ urn }) => urn.includes(":feature:postgres$") && urn.includes(`:${kind}::`));
+  return (
+    ofKind("Cluster").some(({ before, after }) => before !== undefined && after !== undefined) &&
+    ofKind("ObjectStore").some(({ before, after }) => after && placeOf(before) !== placeOf(after))
+  );
+}

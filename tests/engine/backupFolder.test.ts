@@ -1,0 +1,118 @@
+import path from "node:path";
+import { restoreVariable } from "../../config/base/pulumi/restoreRun";
+import { upgradeVariable } from "../../config/base/pulumi/repairRun";
+import { skipVariable } from "../../config/base/pulumi/skippedSteps";
+import { dummySecrets } from "../../simulation/engine/dummyStack";
+import { VendorStub, type World } from "../cli/doctor/vendorStub";
+import { EngineProject, type Finished, root } from "../support/engine";
+import { exampleInput } from "../support/examples";
+
+/* A new cluster with its settings in code, and a bucket. The drill `plain-pulumi` has a stack file and a running cluster. */
+
+const fixture = JSON.stringify(path.join(root, "tests/engine/fixtures/backupFolder.ts"));
+const keyId = "key-of-the-bucket";
+/** No run reaches a node. */
+const targets = ["**Stack::*", "**own:index:Key::*", "**PersistentAuth::*", "**HybridCluster::*"];
+const ofEarlierCluster = { "main/vault/vault-1.snap": new Date("2026-01-01") };
+const earlier = "expected no backups of data for a new cluster";
+
+let objects: World["objects"] = {};
+let bucket: VendorStub;
+let project: EngineProject;
+
+beforeAll(async () => {
+  const vendors = { hetznerTokens: {}, hetznerVolumes: [], proxmoxTokens: {}, proxmoxDisks: [] };
+  bucket = await VendorStub.open(() => ({
+    ...vendors,
+    objects,
+    bucketKeyId: keyId,
+    skewSeconds: 0,
+  }));
+});
+afterAll(() => {
+  bucket.close();
+});
+beforeEach(() => {
+  objects = ofEarlierCluster;
+  bucket.requests.length = 0;
+  project = EngineProject.ofSources({
+    "index.ts": `export = require(${fixture}).program();`,
+    "inline.js": `require("./tools/loader/typescript.js"); require(${fixture}).deployInline(${JSON.stringify(targets)});`,
+  });
+  project.createStack("test");
+  const secrets = { "hybrid:backupAccessKeyId": keyId, "hybrid:backupSecretKey": "the-secret" };
+  project.configure("test", {}, { ...dummySecrets, ...secrets });
+});
+afterEach(() => {
+  project.dispose();
+});
+
+function variables(more: NodeJS.ProcessEnv, endpoint = bucket.origin): NodeJS.ProcessEnv {
+  const { cluster, sites, nodes, network, certificates } = exampleInput("one-vps");
+  const backup = { bucket: "backups", endpoint, prefix: "main" };
+  const settings = { cluster, sites, nodes, network, certificates, backup };
+  return { TEST_SETTINGS: JSON.stringify(settings), [skipVariable]: "", ...more };
+}
+
+const up = (more: NodeJS.ProcessEnv = {}, endpoint?: string): Promise<Finished> =>
+  project.pulumi(
+    [
+      "up",
+      "--yes",
+      "--skip-preview",
+      "--stack",
+      "test",
+      ...targets.map((urn) => `--target=${urn}`),
+    ],
+    variables(more, endpoint),
+  );
+
+const hasKeys = (): boolean => project.stateText().includes("PersistentAuth");
+
+function expectRefusal({ code, stdout }: Finished, ...texts: readonly string[]): void {
+  for (const text of texts) expect(stdout).toContain(text);
+  expect([code === 0, /\n\s+at /.test(stdout), hasKeys()]).toEqual([false, false, false]);
+}
+
+function expectDeployment({ code, stdout }: Finished): void {
+  expect([code === 0 || stdout, hasKeys()]).toEqual([true, true]);
+}
+
+it("refuses the folder of an earlier cluster before it creates a key, and passes with the printed waiver", async () => {
+  const refused = await up();
+  expectRefusal(refused, earlier, "hybrid:backup.prefix main-", "With settings in code");
+  const [, waiver] = new RegExp(`${skipVariable}=(\\S+)`).exec(refused.stdout) ?? [];
+  expectDeployment(await up({ [skipVariable]: waiver }));
+});
+
+it("refuses a folder that another cluster has marked", async () => {
+  objects = { "main/cluster-0123456789abcdef": new Date() };
+  expectRefusal(await up(), "backups/main: has the backups of another cluster");
+});
+
+it("refuses a new cluster whose bucket does not answer", async () => {
+  const closed = await VendorStub.open(() => ({}) as World);
+  const { origin } = closed;
+  closed.close();
+  expectRefusal(await up({}, origin), "it is unknown whether", `${skipVariable}=bucket`);
+});
+
+it("checks the folder with a key that a resource of the program yields", async () => {
+  expectRefusal(await up({ TEST_KEY: keyId }), earlier);
+});
+
+it("rejects an inline deployment until the folder is empty", async () => {
+  const inline = async (): Promise<string> =>
+    (await project.shell("node inline.js", variables({}))).stdout;
+  expect([await inline(), hasKeys()]).toEqual([expect.stringContaining(earlier), false]);
+  objects = {};
+  expect([await inline(), hasKeys()]).toEqual(["accepted\n", true]);
+});
+
+it("does not contact the bucket in a preview, a restore or an upgrade", async () => {
+  const preview = await project.pulumi(["preview", "--stack", "test"], variables({}));
+  expect(preview.code === 0 || preview.stdout).toBe(true);
+  expectDeployment(await up({ [restoreVariable]: "true" }));
+  expectDeployment(await up({ [upgradeVariable]: "{}" }));
+  expect(bucket.requests).toEqual([]);
+});
