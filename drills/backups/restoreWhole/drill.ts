@@ -45,6 +45,21 @@ export default [
     programs: ["drills/backups/restoreWhole/main.ts --two-machines"],
   }),
   programDrill({
+    name: "plain-pulumi",
+    description:
+      "plain 'pulumi up' backs up an application with real restic before its new version, and keeps out of another cluster's backups",
+    tools: backupTools,
+    programs: ["drills/backups/restoreWhole/main.ts --plain"],
+  }),
+  programDrill({
+    name: "plain-pulumi-postgres",
+    description:
+      "plain 'pulumi up' archives the last row of real PostgreSQL before a new version, and takes a base backup in a new folder",
+    dueAfter: "components/protection or cli/deploy/plain",
+    tools: [...backupTools, "postgres-server"],
+    programs: ["drills/backups/restoreWhole/databases/main.ts --plain"],
+  }),
+  programDrill({
     name: "release-data",
     description:
       "the last release deploys and backs up; 'hybrid up' and plain 'pulumi up' keep its files, and its backups and its sheet restore them",

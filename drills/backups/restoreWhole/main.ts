@@ -10,13 +10,15 @@ import { drillsOn, missingForRestore } from "./drills";
 import { Line } from "./line";
 import { machineDrills } from "./machine";
 import { HomeNode } from "./node";
+import { plainDrills } from "./plain";
 import { twoMachineDrills } from "./twoMachines";
 import { byHybrid, byPulumi, updateDrills } from "./update";
 import { RealVault, vaultPrerequisites } from "./vault";
 
 /*
- * `[SEED=<n>] node start.js drills/backups/restoreWhole/main.ts [--machine | --two-machines | --update [--pulumi]] [--only <part of a name>] [--logs <directory>]`: the drill of
+ * `[SEED=<n>] node start.js drills/backups/restoreWhole/main.ts [--machine | --two-machines | --plain | --update [--pulumi]] [--only <part of a name>] [--logs <directory>]`: the drill of
  * `hybrid restore` with data, on one VM, on one or two existing machines, or after the update from the last release.
+ * With `--plain`, that of the backups under plain Pulumi.
  * Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
  */
 
@@ -39,6 +41,7 @@ runInside(
       let drills = drillsOn;
       if (hasShares) drills = twoMachineDrills;
       else if (has("--machine")) drills = machineDrills;
+      else if (has("--plain")) drills = plainDrills;
       else if (has("--update"))
         drills = (ground) => updateDrills(ground, has("--pulumi") ? byPulumi : byHybrid);
       code = await runDrills(stage, drills({ ...estate, node, line }));

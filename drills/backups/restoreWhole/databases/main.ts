@@ -4,12 +4,15 @@ import { seed } from "../disturbances";
 import { missingForRestore } from "../drills";
 import { vaultPrerequisites } from "../vault";
 import { postgresPrograms, runScenarios } from "./ground";
+import { plainPulumi } from "./plain";
 import { scenarios } from "./scenarios";
 
 /*
- * `[SEED=<n>] node start.js drills/backups/restoreWhole/databases/main.ts [--logs <directory>]`.
+ * `[SEED=<n>] node start.js drills/backups/restoreWhole/databases/main.ts [--plain] [--logs <directory>]`.
  * Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
  */
+
+const isPlain = process.argv.includes("--plain");
 
 const needs = {
   commands: { faketime: "faketime" },
@@ -18,10 +21,13 @@ const needs = {
 
 runInside(
   __filename,
-  () => [...missingForRestore(), ...[needs, vaultPrerequisites].flatMap(missingPrerequisites)],
+  () => [
+    ...missingForRestore(),
+    ...(isPlain ? [needs] : [needs, vaultPrerequisites]).flatMap(missingPrerequisites),
+  ],
   () => {
     console.log(`SEED=${seed}`);
-    return runScenarios(scenarios, true);
+    return isPlain ? runScenarios([plainPulumi], false) : runScenarios(scenarios, true);
   },
   { reapsOrphans: true },
 );

@@ -48,6 +48,15 @@ interface Running {
   isReady?: true;
 }
 
+const storeIn = (stores: readonly ApiObject[], plugin: Json | undefined): Json =>
+  objectAt(findNamed(stores, textAt(plugin, "parameters", "barmanObjectName")), "spec");
+
+const placeIn = (stores: readonly ApiObject[], plugin: Json | undefined): Place => [
+  `--endpoint-url=${textAt(storeIn(stores, plugin), "configuration", "endpointURL")}`,
+  textAt(storeIn(stores, plugin), "configuration", "destinationPath"),
+  textAt(plugin, "parameters", "serverName"),
+];
+
 /** Stands in for CloudNativePG and its plugin, with real PostgreSQL and Barman. The drill `postgres` has the real ones. */
 export class Operator {
   /** The names of the clusters that have ended a recovery. */
@@ -118,7 +127,7 @@ export class Operator {
     for (const cluster of clusters) {
       const { name } = cluster.metadata;
       const known = this.#running.get(name);
-      if (known?.isReady) await this.#followArchiver(cluster, known);
+      if (known?.isReady) await this.#followArchiver(client, cluster, known);
       if (known) continue;
       const keptWal = textAt(cluster, "spec", "postgresql", "parameters", "wal_keep_size");
       const running = { uid: uidOf(cluster), instance: new Instance(name, keptWal) };
@@ -140,12 +149,17 @@ export class Operator {
     }
   }
 
-  /** The plugin reads its folder from the cluster for each upload. */
-  async #followArchiver(cluster: ApiObject, running: Running): Promise<void> {
-    const folder = textAt(objectsAt(cluster, "spec", "plugins")[0], "parameters", "serverName");
-    if (running.place === undefined || running.place.at(-1) === folder) return;
-    running.place = running.place.with(-1, folder);
-    await running.instance.archiveTo(running.place, needsEmpty(cluster));
+  /** The plugin reads its bucket and its folder for each upload. */
+  async #followArchiver(
+    client: WatchedClient,
+    cluster: ApiObject,
+    running: Running,
+  ): Promise<void> {
+    const [archiver] = objectsAt(cluster, "spec", "plugins");
+    const place = placeIn(await client.list(barmanApi, "ObjectStore"), archiver);
+    if (!archiver || running.place === undefined || running.place.join() === place.join()) return;
+    running.place = place;
+    await running.instance.archiveTo(place, needsEmpty(cluster));
   }
 
   async #bootstrap(client: WatchedClient, cluster: ApiObject, running: Running): Promise<void> {
@@ -154,13 +168,7 @@ export class Operator {
     const owned = { spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" } } };
     await client.apply(mergeJson(pods, owned) as ApiObject, options);
     const stores = await client.list(barmanApi, "ObjectStore");
-    const storeOf = (plugin: Json | undefined) =>
-      objectAt(findNamed(stores, textAt(plugin, "parameters", "barmanObjectName")), "spec");
-    const placeOf = (plugin: Json | undefined): Place => [
-      `--endpoint-url=${textAt(storeOf(plugin), "configuration", "endpointURL")}`,
-      textAt(storeOf(plugin), "configuration", "destinationPath"),
-      textAt(plugin, "parameters", "serverName"),
-    ];
+    const placeOf = (plugin: Json | undefined): Place => placeIn(stores, plugin);
     const [[archiver], [source]] = [
       objectsAt(spec, "plugins"),
       objectsAt(spec, "externalClusters"),
@@ -175,7 +183,7 @@ export class Operator {
     } else await instance.initialize();
     running.place = archiver && placeOf(archiver);
     await instance.archiveTo(running.place, needsEmpty(cluster));
-    const policy = textAt(storeOf(archiver), "retentionPolicy");
+    const policy = textAt(storeIn(stores, archiver), "retentionPolicy");
     if (running.place && policy) await instance.expire(running.place, policy).catch(console.error);
     if (spec["enableSuperuserAccess"]) {
       await instance.sql(`ALTER ROLE postgres PASSWORD '${running.uid}'`);
