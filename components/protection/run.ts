@@ -81,6 +81,8 @@ export async function runStep(
   try {
     const { code, stderr } = await run(process.execPath, program("cli/deploy/plain/main.ts"), {
       input: JSON.stringify({ ...request, stack: pulumi.getStack(), resources }),
+      // After Ctrl-C, the engine kills the program's process group. The step must still delete its credentials.
+      interrupts: "nobody",
       onStart: ({ stdout }) => stdout && relayed.push(read(stdout)),
     });
     await Promise.all(relayed);

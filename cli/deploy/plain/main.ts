@@ -10,7 +10,7 @@ import { takeStep } from "./steps";
 
 const watchMilliseconds = 500;
 
-/** The engine can kill the program, and leave its children. */
+/** No signal reaches this process, which has a process group of its own. */
 function endWithProgram(): void {
   const { ppid } = process;
   const watch = setInterval(() => {
