@@ -13,8 +13,10 @@ import { isWithin } from "../../../config/sections/values/dnsNames";
 import { type ParsedRecord, parseZones, zoneOf } from "../../../config/model/dns/parseZones";
 import { isDecrypted, secretMask } from "../../../config/problems/decrypted";
 import type { Settings } from "../../../config/sections/settings";
+import { wildcardLosses } from "../../../config/model/dns/wildcardLosses";
 import { groupBy } from "../../base/groupBy";
 import { table } from "../../base/terminal/table";
+import { uniqueBy } from "../../base/uniqueBy";
 
 export const deployedAddresses = (outputs: Json): ReadonlyMap<string, string> =>
   new Map(
@@ -62,25 +64,77 @@ const unlessEncrypted = (path: string, text: string): string =>
 const valuesOf = ({ values }: ParsedRecord): readonly string[] =>
   values.map(({ path, content }) => unlessEncrypted(path, content));
 
-/** The records of `hybrid:dns.zones` and of their zone files, as lines of a zone file. */
-export function staticLines(
-  settings: Settings,
-  isShown: (record: ParsedRecord) => boolean,
-): readonly string[] {
-  const records = parseZones(settings.dns).zones.flatMap((zone) => zone.records.filter(isShown));
-  const rows = records.flatMap((record) => {
-    const name = unlessEncrypted(`${record.path}.name`, `${record.name}.`);
-    return valuesOf(record).map((value) => [name, String(record.ttlSeconds), record.type, value]);
-  });
+function rowsOf(record: ParsedRecord): readonly (readonly string[])[] {
+  const name = unlessEncrypted(`${record.path}.name`, `${record.name}.`);
+  return valuesOf(record).map((value) => [name, String(record.ttlSeconds), record.type, value]);
+}
+
+function zoneLines(rows: readonly (readonly string[])[]): readonly string[] {
   if (rows.length === 0) return [];
   return table(rows)
     .split("\n")
     .map((line) => line.trim());
 }
 
+/** The records of `hybrid:dns.zones` and of their zone files, as lines of a zone file. */
+export function staticLines(
+  settings: Settings,
+  isShown: (record: ParsedRecord) => boolean,
+): readonly string[] {
+  const records = parseZones(settings.dns).zones.flatMap((zone) => zone.records.filter(isShown));
+  return zoneLines(records.flatMap(rowsOf));
+}
+
 /** Names on indented lines of at most 100 characters. */
 const nameLines = (names: readonly string[]): readonly string[] =>
   (names.join(", ").match(/\S.{0,95}(?= |$)|\S+/g) ?? []).map((line) => `  ${line}`);
+
+/** The host names that a route has, in the stack file or in the run. */
+const routeNames = (settings: Settings, routed: readonly string[]): readonly string[] => [
+  ...new Set([
+    ...routed,
+    ...(settings.inference.hostname === undefined ? [] : [settings.inference.hostname]),
+    ...gatewayNames({ ...settings, gateway: { ...settings.gateway, hostnames: [] } }),
+  ]),
+];
+
+/** The names that routes take from a wildcard in `hybrid:dns.zones`, as the records that keep them. Parameters as for `recordLines`. */
+export function wildcardLines(
+  settings: Settings,
+  outputs: Json,
+  routed: readonly string[],
+  isShown = all,
+): readonly string[] {
+  const routes = routeNames(settings, routed);
+  const { type, values } = gatewayRecord(settings, deployedAddresses(outputs));
+  const path = "dns.target";
+  const ofRoute = (name: string): ParsedRecord => ({
+    path,
+    name,
+    type,
+    ttlSeconds: 300,
+    values: values.map((text) => ({ path, text, content: type === "CNAME" ? `${text}.` : text })),
+  });
+  const { zones } = parseZones(settings.dns);
+  const withWildcardRoutes = zones.map((zone) => {
+    const hasAddress = (name: string): boolean =>
+      zone.records.some(
+        (record) => record.name === name && ["A", "AAAA", "CNAME"].includes(record.type),
+      );
+    const own = routes.filter(
+      (name) => name.startsWith("*.") && zoneOf(name, zones) === zone && !hasAddress(name),
+    );
+    return { ...zone, records: [...zone.records, ...own.map(ofRoute)] };
+  });
+  const rows = [...wildcardLosses(withWildcardRoutes, routes, type === "CNAME")]
+    .flatMap(([route, losses]) => (isShown(route) ? losses : []))
+    .flatMap(({ name, wildcard }) => rowsOf({ ...wildcard, name }));
+  if (rows.length === 0) return [];
+  return [
+    "No wildcard answers for these names. If you use them, add these records to hybrid:dns.zones:",
+    ...zoneLines(uniqueBy(rows, (row) => row.join(" "))),
+  ];
+}
 
 /** The host names in the zones of `hybrid:dns`, below the record that they share. Parameters as for `recordLines`. */
 export function managedLines(
@@ -89,15 +143,11 @@ export function managedLines(
   routed: readonly string[],
   isShown = all,
 ): readonly string[] {
-  const { dns, gateway, inference } = settings;
+  const { dns } = settings;
   const { zones } = parseZones(dns);
   const { type, values } = gatewayRecord(settings, deployedAddresses(outputs));
   const provider = dns.provider?.name === "rfc2136" ? dns.provider.server : "Cloudflare";
-  const withRoute = [
-    ...routed,
-    inference.hostname,
-    ...gatewayNames({ ...settings, gateway: { ...gateway, hostnames: [] } }),
-  ];
+  const withRoute = routeNames(settings, routed);
   const headingOf = (name: string): string | undefined => {
     const zone = zoneOf(name, zones);
     if (!zone && !providerZones(dns).some((zoneName) => isWithin(name, zoneName))) return undefined;

@@ -16,7 +16,14 @@ import { accessLines, editLines, lanLines, publicLines, restartLines, riskLines 
 import { isRejected, isStopped, type PreviewedChange, type PreviewEvents, signs } from "./events";
 import { detailsOf, findingLines, isCostReport } from "./findings";
 import { offeredSections } from "./offers";
-import { entryNodeLines, homeLines, managedLines, recordLines, staticLines } from "./records";
+import {
+  entryNodeLines,
+  homeLines,
+  managedLines,
+  recordLines,
+  staticLines,
+  wildcardLines,
+} from "./records";
 import { supportLines } from "./support";
 import { downgradeWarnings } from "./versionChanges";
 import { withoutDecrypted } from "../../../config/problems/decrypted";
@@ -74,6 +81,10 @@ function hostnameSections(
   return [
     ...records,
     ...(records.length === 0 ? [] : entryNodeLines(settings, outputs).map(indented)),
+    ...section(
+      "Names that routes take from a wildcard",
+      wildcardLines(settings, outputs, routedHostnames, isShown),
+    ),
     ...section("Names to create in your router", homeLines(settings, homeHostnames, isShown)),
   ];
 }

@@ -1,5 +1,6 @@
 import { editFix, entryEditFix, removalFix, settingFix } from "../../problems/fix";
 import { formatValue, type Problem } from "../../problems/problem";
+import { oversizedRecords } from "./answerSize";
 import { gatewayConflicts, type GatewayNames } from "./gatewayConflicts";
 import { isWithin } from "../../sections/values/dnsNames";
 import { type ParsedRecord, type ParsedZone, type ParsedZones, zoneOf } from "./parseZones";
@@ -230,6 +231,7 @@ const rules: readonly Rule[] = [
   cnameRecords,
   duplicateRecords,
   duplicateValues,
+  oversizedRecords,
   missingTrailingDots,
   cnameTargets,
   missingGlue,

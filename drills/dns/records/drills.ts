@@ -15,6 +15,8 @@ import {
   zone,
 } from "../../grounds/daemons/dns/stage";
 import { until } from "../../grounds/daemons/command";
+import { largestRecordSet } from "./largestRecordSet";
+import { takenNames } from "./takenNames";
 
 const slackSeconds = 120;
 
@@ -162,6 +164,8 @@ const concurrentWrites: Drill<DnsStage> = {
 export const drills: readonly Drill<DnsStage>[] = [
   fixedRecords,
   route,
+  takenNames,
+  largestRecordSet,
   apiOutage,
   concurrentWrites,
 ];
