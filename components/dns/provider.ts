@@ -35,26 +35,31 @@ function providerSettings(provider: DnsProvider) {
 }
 
 /**
- * Values of the external-dns chart for the zones at a provider. Sources and ownership records are those of
+ * Values of the external-dns chart for the zones at a provider. Sources and the names of ownership records are those of
  * the cluster's own zones.
  *
  * @param tokenHash restarts the pod when the secret changes
  */
-export function providerDnsValues(
-  settings: Pick<Settings, "cluster" | "dns" | "nodes">,
+export function providerDnsValues<OwnerId extends pulumi.Input<string>>(
+  settings: Pick<Settings, "dns" | "nodes">,
   provider: DnsProvider,
+  ownerId: OwnerId,
   tokenHash: pulumi.Input<string>,
 ) {
-  const { cluster, dns } = settings;
-  // Several clusters may share a zone, and each deletes the records with its owner id.
-  const owner = { ...dns.externalDns, ownerId: provider.ownerId ?? cluster.name };
-  const common = externalDnsValues(owner, provider.zones, tokenHash, placementOf(settings));
+  const { dns } = settings;
+  const common = externalDnsValues(
+    dns.externalDns,
+    provider.zones,
+    tokenHash,
+    placementOf(settings),
+  );
   const { variable, flags } = providerSettings(provider);
   const delegated = planZones(dns)
     .map(({ name }) => name)
     .filter((name) => provider.zones.some((zone) => isWithin(name, zone)));
   return {
     ...common,
+    txtOwnerId: ownerId,
     provider: { name: provider.name },
     ...(delegated.length > 0 && { excludeDomains: delegated }),
     env: [{ name: variable, valueFrom: { secretKeyRef: providerSecret } }],

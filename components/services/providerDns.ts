@@ -1,11 +1,28 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { charts } from "../../catalog";
+import { objectAt } from "../../config/base/json";
+import { deployedResources } from "../../config/base/pulumi/stackState";
+import { defaultOwnerId } from "../../config/deployed/state/dnsOwner";
+import { isSeed } from "../../config/deployed/state/seed";
 import { providerDnsValues, providerSecret } from "../dns/provider";
 import { installChart } from "../helm/charts";
 import type { HybridCluster } from "../hybridCluster";
 import { openDigest } from "../workloads/configHash";
 import { type InCluster, joinCluster, requireSetting } from "./inCluster";
+
+async function defaultOwnerIdOf({ settings, auth }: HybridCluster): Promise<pulumi.Output<string>> {
+  const resources = Object.entries(await deployedResources()).map(([urn, resource]) => ({
+    urn,
+    outputs: objectAt(resource, "outputs"),
+  }));
+  // With an unknown value in the release, the policy pack could not judge the first preview completely.
+  const lacksSeed = pulumi.runtime.isDryRun() && !resources.some(({ urn }) => isSeed(urn));
+  const seed: pulumi.Output<string | undefined> = lacksSeed ? pulumi.output(undefined) : auth.seed;
+  return pulumi.unsecret(
+    seed.apply((known) => defaultOwnerId(settings.cluster.name, known, resources)),
+  );
+}
 
 /** ExternalDNS for the zones at a DNS provider, and the secret that it shares with cert-manager. */
 export class ProviderDns extends pulumi.ComponentResource {
@@ -32,7 +49,8 @@ export class ProviderDns extends pulumi.ComponentResource {
       },
       { parent: this, dependsOn: [...dependsOn] },
     );
-    installChart(name, chart, providerDnsValues(settings, provider, openDigest(token)), {
+    const ownerId = provider.ownerId ?? pulumi.output(defaultOwnerIdOf(args.cluster));
+    installChart(name, chart, providerDnsValues(settings, provider, ownerId, openDigest(token)), {
       parent: this,
       dependsOn: [...dependsOn, secret],
       // The records stay at the provider when the release is deleted.

@@ -120,7 +120,7 @@ const providerZones = z
 const providerOwner = dnsLabel
   .optional()
   .describe(
-    "Marks the records of this cluster. That of a former cluster takes its records over. Default: the name of the cluster.",
+    "Marks the records of this cluster. That of a former cluster takes its records over. Default: an ID that no other stack has (docs/applications/dns.md).",
   );
 
 const provider = z.discriminatedUnion("name", [

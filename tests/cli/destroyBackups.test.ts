@@ -1,6 +1,7 @@
 import { writeJournal } from "../../cli/backups/loss/journal";
 import type { StateResource } from "../../config/base/pulumi/state";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { dnsRelease } from "../support/dnsRelease";
 import { closeFakes } from "../support/fakeCluster";
 import { pulumiProgram, stateText } from "../support/fakePulumi";
 import type { CommandInput } from "../support/runHybrid";
@@ -25,10 +26,11 @@ const restore = "To create it again from its backups: hybrid restore --stack mai
 const snapshot = (name: string): string => `apps/_repositories/wiki/snapshots/${name}`;
 const yesterday = new Date(Date.now() - 20.5 * 3_600_000);
 
-async function deployed() {
+async function deployed(sections: object = {}, more: readonly StateResource[] = []) {
   const cluster = await BackupCluster.start({
     appBackups: { bucket: "backups", endpoint: "http://127.0.0.1:1" },
     apps: [wiki, { ...wiki, name: "notes" }],
+    ...sections,
   });
   const resource = (types: string, name = "main", inputs = {}): StateResource => ({
     urn: `urn:pulumi:main::hybrid::${types}::${name}`,
@@ -46,6 +48,7 @@ async function deployed() {
     resource(`${resourceType.hybridCluster}$talos:machine/bootstrap:Bootstrap`),
     resource("kubernetes:gateway.networking.k8s.io/v1:Gateway"),
     ...cluster.api.resources,
+    ...more,
   ]);
   const secrets = {
     "hybrid:backupAccessKeyId": { value: "key-id", secret: true },
@@ -136,4 +139,12 @@ it("does not wait for a bucket that gives no list", async () => {
   });
   expect(end.stdout).toContain("hybrid:appBackups: the bucket gave no list in 90 s");
   expect(end).toMatchObject({ code: 0, isWhole: false });
+});
+
+it("writes an owner ID of DNS records that only the state has into the stack file, before it deletes", async () => {
+  const dns = { provider: { name: "cloudflare", zones: ["example.net"] } };
+  const { destroy } = await deployed({ dns }, [dnsRelease("hybrid")]);
+  const { code, calls } = await destroy("", { answers: ["no", "hybrid"] });
+  const [first] = calls.filter((call) => /^pulumi (config set|stack import)/.test(call));
+  expect([code, first]).toEqual([0, expect.stringMatching(/dns.provider.ownerId hybrid$/)]);
 });

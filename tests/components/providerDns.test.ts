@@ -1,11 +1,13 @@
 import { renderedFiles } from "../../cli/deploy/render/renderedFiles";
 import { allSecretKeys } from "../../config/base/secrets/coreSecrets";
+import { valueAt } from "../../config/base/values";
 import { rulesConfiguration } from "../../policies/engine/stackConfiguration";
 import { secret } from "../../simulation/plugins/values";
 import { engineConfig, type Sections } from "../support/featureExamples";
 import { generatedNames, providerMocks } from "../support/generatedSecrets";
 import { privateRoot } from "../support/privateRoot";
 import { ProgramGraph } from "../support/programGraph";
+import type { Simulation } from "../support/record";
 import { recordProgram } from "../support/recordProgram";
 import { settings, settingsInput } from "../support/settings";
 
@@ -13,16 +15,35 @@ const token = "Y29uZmlkZW50aWFs";
 const reference = { name: "dns-provider", key: "token" };
 const directory = "https://ca.example.org/acme/acme/directory";
 
-async function run(sections: Sections, dnsToken = `${token}\n`): Promise<ProgramGraph> {
+interface Stack {
+  readonly seed?: string;
+  /** Type and outputs of each resource, by URN. */
+  readonly state?: object;
+}
+
+async function run(
+  sections: Sections,
+  dnsToken = `${token}\n`,
+  { seed = "seed", state = {} }: Stack = {},
+): Promise<ProgramGraph> {
   const secrets = {
     ...Object.fromEntries(allSecretKeys.map((key) => [`hybrid:${key}`, `secret of ${key}`])),
     "hybrid:dnsToken": dnsToken,
   };
   const generated = generatedNames.map((name) => [name, { text: name, core: name }] as const);
+  // The mocks give this value to all random bytes.
+  const mocks = await providerMocks({
+    ...Object.fromEntries(generated),
+    "unseal key": { text: seed, core: seed },
+  });
+  const call: Simulation["call"] = (args) =>
+    args.token.endsWith("readStackResourceOutputs")
+      ? { outputs: state }
+      : (mocks.call?.(args) ?? {});
   const { requests } = await recordProgram(
     { ...engineConfig(sections), ...secrets },
     Object.keys(secrets),
-    await providerMocks(Object.fromEntries(generated)),
+    { ...mocks, call },
   );
   return new ProgramGraph(requests.filter(({ kind }) => kind === "inputs"));
 }
@@ -44,10 +65,31 @@ describe("a stack with only Cloudflare", () => {
     expect(valuesOf(moved, "hybrid-dns-provider")).toMatchObject({ txtOwnerId: "former" });
   });
 
+  it("shares its owner ID with no other stack of the same settings", async () => {
+    const other = await run(sections, token, { seed: "another seed" });
+    const [first, second] = [graph, other].map((one) =>
+      valueAt(valuesOf(one, "hybrid-dns-provider"), "txtOwnerId"),
+    );
+    expect(second).toMatch(/^hybrid-[0-9a-f]{12}$/);
+    expect(second).not.toBe(first);
+  });
+
+  it.each([
+    ["hybrid", /^hybrid$/],
+    ["another-cluster", /^hybrid-[0-9a-f]{12}$/],
+  ])("beside a deployed release with the owner ID %s has %s", async (txtOwnerId, expected) => {
+    const type = "kubernetes:helm.sh/v3:Release";
+    const urn = `urn:pulumi:test::hybrid::hybrid:dns:ProviderDns$${type}::hybrid-dns-provider`;
+    const state = { [urn]: { type, outputs: { values: { txtOwnerId } } } };
+    const values = valuesOf(await run(sections, token, { state }), "hybrid-dns-provider");
+    expect(valueAt(values, "txtOwnerId")).toMatch(expected);
+  });
+
   it("has ExternalDNS and its secret before the Gateway, and no database", () => {
     expect(valuesOf(graph, "hybrid-dns-provider")).toMatchObject({
       provider: { name: "cloudflare" },
-      txtOwnerId: "hybrid",
+      // Records depend on this derivation.
+      txtOwnerId: "hybrid-fbadee2e9abb",
       domainFilters: ["example.org"],
       env: [{ name: "CF_API_TOKEN", valueFrom: { secretKeyRef: reference } }],
     });

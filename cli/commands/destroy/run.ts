@@ -8,6 +8,7 @@ import { type ExportedState, pendingOperations } from "../../../config/base/pulu
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { siteOfClass } from "../../../config/model/storage/volumeClasses";
 import type { Site } from "../../../config/sections/settings";
+import { keptOwnerId } from "../../../migrations/state/dnsOwner";
 import { type StoredData, storedData } from "../../backups/data/stored";
 import { removeJournal } from "../../backups/loss/journal";
 import { unfinishedRecovery } from "../../backups/loss/record";
@@ -26,6 +27,7 @@ import { withHosts, without, withoutUnusedProviders } from "../../deploy/removal
 import { hasGateway } from "../../deploy/up/verification";
 import type { Invocation } from "../../stack/command";
 import { extended } from "../../stack/context";
+import { changeSettings } from "../../stack/project/editWithPulumi";
 import { removeCorruptAttributes, unlock } from "../../stack/state/lock";
 import { fatesOf, referenceOf, resourceNameOf } from "../../stack/state/resources";
 import { logFileOf } from "../../stack/state/runEngine";
@@ -211,6 +213,11 @@ async function begin(
     unlock(pulumi, await invocation.state.backendUrl()),
   );
   for (const line of done) progress.say(line);
+  const deployed = invocation.settings.dns.provider && (await invocation.state.decrypted());
+  await changeSettings(
+    invocation,
+    keptOwnerId(invocation.settings, deployed?.deployment.resources ?? []),
+  );
   // The backup of a half-destroyed state would be the newest.
   if (!isContinued && !invocation.options.skipBackup) await backUpState(invocation);
   const state = await pulumi.state();

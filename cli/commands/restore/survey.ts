@@ -7,6 +7,7 @@ import { formatValue } from "../../../config/problems/problem";
 import type { ExportedState } from "../../../config/base/pulumi/state";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { readParsedStack } from "../../../config/file/stackFile";
+import { keptOwnerId } from "../../../migrations/state/dnsOwner";
 import { features } from "../../../features";
 import { readJournal } from "../../backups/loss/journal";
 import { claimOfVolume, type Loss } from "../../backups/loss/loss";
@@ -91,7 +92,7 @@ async function adminAddressChange(
 }
 
 /** The settings that the lost resources have implied, or that name a lost or silent node. */
-function impliedChanges(
+export function impliedChanges(
   { directory, stack, settings }: RestoreRun,
   resources: readonly Resource[],
   verdict: Verdict,
@@ -104,6 +105,7 @@ function impliedChanges(
     return [
       ...problems.map(({ path }) => ({ path: `${path}.database`, value: false })),
       ...withKeptVersions(settings.apps, readState).kept,
+      ...keptOwnerId(settings, resources),
     ];
   }
   const absent = [...lostNodesOf(verdict), ...silent];

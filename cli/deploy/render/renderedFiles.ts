@@ -56,6 +56,7 @@ import {
 } from "../../../config/model/storage/volumeClasses";
 import { planZones } from "../../../config/model/dns/plan";
 import type { Settings } from "../../../config/sections/settings";
+import { defaultOwnerId } from "../../../config/deployed/state/dnsOwner";
 import { featureFiles } from "./featureFiles";
 import { nodeConfiguration } from "./nodeConfiguration";
 
@@ -114,7 +115,12 @@ function platformDocuments(settings: Settings, mtu: MtuChain): Readonly<Record<s
     ...(dns.provider !== undefined && {
       "external-dns-provider": values(
         charts.providerExternalDns,
-        providerDnsValues(settings, dns.provider, digestPlaceholder),
+        providerDnsValues(
+          settings,
+          dns.provider,
+          dns.provider.ownerId ?? defaultOwnerId(settings.cluster.name),
+          digestPlaceholder,
+        ),
       ),
     }),
     "external-secrets": values(charts.externalSecrets, externalSecretsValues(placement)),

@@ -78,7 +78,7 @@ async function move(estate: Estate, owner: Owner): Promise<void> {
   );
   context.check(
     "it has the DNS records",
-    readStackFile(owner.project, target).includes("ownerId: main"),
+    /ownerId: main-[0-9a-f]{12}$/m.test(readStackFile(owner.project, target)),
     true,
   );
   checkEnd(context, await owner.hybrid([...up(false), "--stack", target]), 0, "no changes");

@@ -28,9 +28,9 @@ async function transfer({ address, key }: Stage): Promise<readonly string[]> {
     .toSorted();
 }
 
-async function expectSynchronized(context: DrillContext<Stage>): Promise<void> {
+async function expectSynchronized(context: DrillContext<Stage>, seed?: string): Promise<void> {
   const { settings, kubeconfig, key } = context.stage;
-  const { code, stderr } = await synchronize(settings, kubeconfig, key.secret);
+  const { code, stderr } = await synchronize(settings, kubeconfig, key.secret, seed);
   const errors = stderr.split("\n").filter((line) => /level=(error|fatal)/.test(line));
   context.check("ExternalDNS", { code, errors }, { code: 0, errors: [] });
 }
@@ -73,6 +73,29 @@ const foreignRecords: Drill<Stage> = {
     await gateway.deleteRoute();
     await expectSynchronized(context);
     context.check("the zone without the route", await transfer(context.stage), before);
+  },
+};
+
+const twoProjects: Drill<Stage> = {
+  name: "two projects",
+  description: "two stacks with equal settings share a zone, and keep each other's records",
+  run: async (context) => {
+    const { address, gateway } = context.stage;
+    const targets = { first: "203.0.113.1", second: "203.0.113.2" };
+    // The API server shows the routes of one project at a time.
+    for (const [project, target] of Object.entries(targets)) {
+      await gateway.setTarget(target);
+      await gateway.route(`${project}.${zone}`);
+      await expectSynchronized(context, project);
+    }
+    for (const [project, target] of Object.entries(targets))
+      context.check(
+        `the name of the ${project} project`,
+        await query(address, `${project}.${zone}`),
+        target,
+      );
+    await gateway.deleteRoute();
+    for (const project of Object.keys(targets)) await expectSynchronized(context, project);
   },
 };
 
@@ -149,7 +172,13 @@ const privateRoot: Drill<Stage> = {
 };
 
 /** Scenarios of `make drill NAME=rfc2136`. */
-export const drills: readonly Drill<Stage>[] = [records, foreignRecords, wrongKey, privateRoot];
+export const drills: readonly Drill<Stage>[] = [
+  records,
+  foreignRecords,
+  twoProjects,
+  wrongKey,
+  privateRoot,
+];
 
 export const needs = {
   commands: {

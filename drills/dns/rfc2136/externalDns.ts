@@ -1,10 +1,11 @@
 import type { externalDnsValues } from "../../../components/dns/chartValues";
 import { providerDnsValues } from "../../../components/dns/provider";
 import type { Settings } from "../../../config/sections/settings";
+import { defaultOwnerId } from "../../../config/deployed/state/dnsOwner";
 import { attempt, type Finished } from "../../grounds/daemons/command";
 import { programOf } from "../../grounds/daemons/prerequisites";
 
-type Values = ReturnType<typeof providerDnsValues | typeof externalDnsValues>;
+type Values = ReturnType<typeof providerDnsValues<string> | typeof externalDnsValues>;
 
 /** The arguments that the chart derives from the values. */
 export function argumentsOf(values: Values): readonly string[] {
@@ -29,15 +30,21 @@ export function argumentsOf(values: Values): readonly string[] {
   );
 }
 
-/** Runs one synchronization of ExternalDNS with the values of a stack. */
+/** Runs one synchronization of ExternalDNS with the values of a stack. @param seed of that stack */
 export function synchronize(
   settings: Settings,
   kubeconfig: string,
   secret: string,
+  seed = "seed",
 ): Promise<Finished> {
   const { provider } = settings.dns;
   if (provider === undefined) throw new RangeError("the stack has no dns.provider");
-  const values = providerDnsValues(settings, provider, "");
+  const values = providerDnsValues(
+    settings,
+    provider,
+    defaultOwnerId(settings.cluster.name, seed),
+    "",
+  );
   const local = ["--once", `--kubeconfig=${kubeconfig}`, "--metrics-address=127.0.0.1:0"];
   const env = Object.fromEntries(values.env.map(({ name }) => [name, secret]));
   return attempt(programOf("external-dns"), [...argumentsOf(values), ...local], undefined, { env });

@@ -1,6 +1,6 @@
 import { parseDocument } from "yaml";
 import { carriedResources, carriedSettings } from "../../../cli/commands/restore/move/keys";
-import { moveProblems } from "../../../cli/commands/restore/move/move";
+import { moveProblems, ownerIdProblems } from "../../../cli/commands/restore/move/move";
 import {
   isReal,
   referenceOf,
@@ -126,4 +126,19 @@ describe("a move", () => {
       expect.stringContaining(text),
     ]);
   });
+});
+
+it.each([
+  [1, "example.org", "copied"],
+  [0, "example.net", "copied"],
+  [0, "example.org", undefined],
+])("a move has %i problems with the zone %s and the owner ID %s", (count, zone, ownerId) => {
+  const at = (name: string, id?: string) => ({
+    dns: { provider: { name: "cloudflare", zones: [name], ...(id && { ownerId: id }) } },
+  });
+  const [from, to] = [
+    stackOf("old", at("example.org", "copied")),
+    stackOf("new", at(zone, ownerId)),
+  ];
+  expect(ownerIdProblems(from, to, [])).toHaveLength(count);
 });

@@ -1,6 +1,7 @@
 import { charts } from "../../../../catalog";
 import { messageOf } from "../../../../config/base/messageOf";
 import { stackNames } from "../../../../config/base/pulumi/stackNames";
+import { deployedOwnerId } from "../../../../config/deployed/state/dnsOwner";
 import { deploy } from "../../../deploy/up/deploy";
 import { nameOf } from "../../../stack/cluster/objects";
 import { nodesOf, openStack, type RestoreRun, usePassphrase } from "../context";
@@ -31,14 +32,19 @@ export async function takeOverDns(run: RestoreRun, movedFrom: string): Promise<v
     return;
   }
   const old = await openStack(run, movedFrom);
-  const { dns, cluster } = old.settings;
+  const { dns } = old.settings;
+  let ownerId: string;
   try {
     const zones = provider.zones.filter((zone) => dns.provider?.zones.includes(zone));
     if (zones.length === 0) return;
+    ownerId = deployedOwnerId(
+      old.settings,
+      (await old.pulumi.decryptedState()).deployment.resources,
+    );
     const question = `The data is back. Point the records in ${zones.join(", ")} to ${stack}, and delete those that only ${movedFrom} serves?`;
     if (options.yes) progress.say(`${question} yes`);
     else if (!(await terminal.confirm(question))) {
-      progress.say(later);
+      progress.say(`${later}, with the owner ID ${ownerId}`);
       return;
     }
     await stopExternalDns(old).catch((error: unknown) => {
@@ -50,7 +56,7 @@ export async function takeOverDns(run: RestoreRun, movedFrom: string): Promise<v
     await usePassphrase(run);
   }
   await applyEdits(run, {
-    changes: [{ path: "dns.provider.ownerId", value: dns.provider?.ownerId ?? cluster.name }],
+    changes: [{ path: "dns.provider.ownerId", value: ownerId }],
     secrets: {},
   });
   const edited = await openStack(run);

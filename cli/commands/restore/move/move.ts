@@ -1,10 +1,11 @@
 import { withKeptVersions } from "../../../../config/deployed/apps/keptVersions";
 import type { JsonObject } from "../../../../config/base/json";
 import { fixedSettingsOf } from "../../../../config/deployed/changes/fixedSettings";
-import { isEmpty } from "../../../../config/base/pulumi/state";
+import { isEmpty, type StateResource } from "../../../../config/base/pulumi/state";
 import { resourceType } from "../../../../config/base/pulumi/resourceTypes";
 import type { Settings } from "../../../../config/sections/settings";
 import { fullKey } from "../../../../config/file/stackKeys";
+import { deployedOwnerId } from "../../../../config/deployed/state/dnsOwner";
 import { databasesOf } from "../../../../features/postgres/databases";
 import { saltOfStackFile } from "../../../stack/passphrase";
 import { StackSecrets } from "../../../stack/project/stackSecrets";
@@ -74,6 +75,20 @@ export function moveProblems(from: Settings, to: Settings): readonly string[] {
   ];
 }
 
+/** With one owner ID, each cluster would delete the records of the other before the data is back. */
+export function ownerIdProblems(
+  from: Settings,
+  to: Settings,
+  resources: readonly StateResource[],
+): readonly string[] {
+  const { ownerId, zones = [] } = to.dns.provider ?? {};
+  const sharesZone = zones.some((zone) => from.dns.provider?.zones.includes(zone));
+  if (!sharesZone || ownerId !== deployedOwnerId(from, resources)) return [];
+  return [
+    `hybrid:dns.provider.ownerId: the old cluster has this ID, got "${ownerId}". Fix: remove the key. The restore offers to take the records over`,
+  ];
+}
+
 /** The old cluster keeps its addresses until it is destroyed. */
 function addressProblems(from: Settings, to: Settings, { vps, home }: Views): readonly string[] {
   const vms = from.nodes
@@ -110,7 +125,12 @@ export async function proposeMove(old: RestoreRun, stack: string): Promise<Propo
     ]);
   }
   const inFile = (problem: string): string => `Pulumi.${stack}.yaml: ${problem}`;
-  refuseRestore(moveProblems(old.settings, settings).map(inFile));
+  refuseRestore(
+    [
+      ...moveProblems(old.settings, settings),
+      ...ownerIdProblems(old.settings, settings, resources),
+    ].map(inFile),
+  );
   const edits = carriedSettings(from, await keysOf(opened));
   const run = withPending(opened, edits.secrets);
   const created = settings.nodes.map(({ name }) => name);
