@@ -22,7 +22,7 @@ interface Scripts {
 const postgresUser = '-U "${POSTGRES_USER:-postgres}"';
 /** The dump drops each database first, which a connected client would prevent. */
 const endClients =
-  "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE client_port > 0 AND pid <> pg_backend_pid()";
+  "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname IS NOT NULL AND pid <> pg_backend_pid()";
 const rootPassword = 'MYSQL_PWD="${MARIADB_ROOT_PASSWORD:-$MYSQL_ROOT_PASSWORD}"';
 const allOfMysql = "-u root --all-databases --routines --events";
 const mongoLogin =
@@ -78,7 +78,7 @@ export function dumpSteps(database: LostDatabase, restart: string, stack = ""): 
     "2. Check that the file has your data, and confirm that:",
     `   hybrid app dump-saved ${database.app}${stackOption(stack)}`,
     `3. Within an hour, ${restart}. The server starts empty.`,
-    "4. Load the dump:",
+    "4. Load the dump, and check your data:",
     `   ${load}`,
   ];
 }
