@@ -32,6 +32,7 @@ import { dnsProvider } from "./dns/provider";
 import { dnsRecords } from "./dns/records";
 import { endpoints } from "./common/endpoints";
 import { entryReachability } from "./network/entryReachability";
+import { bootablePatches } from "./nodes/bootablePatches";
 import { extensions } from "./nodes/extensions";
 import { externalApps } from "./applications/external";
 import { gatewayAnnouncement } from "./network/gatewayAnnouncement";
@@ -94,6 +95,7 @@ const inOrder: readonly Check[] = [
   reservedVmId,
   extensions,
   talosPatches,
+  bootablePatches,
   ownedPatchFields,
   helmValues,
   newClusterNeeds,

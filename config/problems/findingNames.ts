@@ -19,6 +19,7 @@ export const findingNames = [
   "gpus-are-supported",
   "images-take-their-overrides",
   "login-names-are-unique",
+  "nodes-can-boot",
   "oidc-clients-are-used",
   "overrides-fit-a-new-cluster",
   "pods-fit-into-memory",

@@ -26,6 +26,9 @@ const faults = {
     zones: [{ name: "example.org", records: [{ name: "ai", type: "TXT", values: ["proof"] }] }],
   },
   vault: { snapshots: { bucket: "saved", endpoint: "https://saved.fsn1.your-objectstorage.com" } },
+  talosPatches: {
+    controlplane: [{ cluster: { etcd: { extraArgs: { "of-a-newer-etcd": "1" } } } }],
+  },
   sharedStorage: { server: "10.2.0.9", path: "//nas/photos" },
   shares: { nas: { server: "10.2.0.9", path: "/tank" } },
   login: {
@@ -74,6 +77,7 @@ const refused = [
   "nodes[4].gpu.deviceId",
   "sharedStorage.path",
   "sites.home.extensions[1]",
+  "talosPatches.controlplane[0].cluster.etcd.extraArgs.of-a-newer-etcd",
   "vault.snapshots.endpoint",
 ];
 
