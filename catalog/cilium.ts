@@ -25,13 +25,17 @@ const initContainer = (name: string, isPrivileged?: true): ChartContainer => ({
 const definitions =
   "https://raw.githubusercontent.com/cilium/cilium/v{version}/pkg/k8s/apis/cilium.io/client/crds";
 
+/** The oldest Kubernetes with which this version of Cilium is tested, from its page "Kubernetes Compatibility". */
+export const oldestKubernetesOfCilium = "1.33";
+
 /** CNI plugin and Gateway controller. */
 export const cilium = {
   name: "cilium",
   source: "1.20.6, helm.cilium.io",
   nextVersion: {
     oneMinorAtATime: true,
-    needs: "The last patch release first, and the Gateway API version that it requires.",
+    needs:
+      "The last patch release first, and the Gateway API version that it requires. Renew `oldestKubernetesOfCilium`.",
   },
   release: "cilium",
   namespace: "kube-system",

@@ -1,3 +1,4 @@
+import { cilium, oldestKubernetesOfCilium } from "../../../catalog/cilium";
 import type { ClusterVersions } from "../../../config/deployed/state/versions";
 import {
   endOfKubernetesSupport,
@@ -44,6 +45,13 @@ function kubernetesLines({ kubernetesVersion }: ClusterVersions): readonly strin
   ];
 }
 
+const ciliumLines = ({ kubernetesVersion }: ClusterVersions): readonly string[] =>
+  isOlder(kubernetesVersion, oldestKubernetesOfCilium)
+    ? [
+        `Cilium ${minorOf(cilium.version)} is not tested with Kubernetes ${minorOf(kubernetesVersion)}, only with ${oldestKubernetesOfCilium} and newer`,
+      ]
+    : [];
+
 /**
  * A paragraph on the versions without security updates. Empty if both get them.
  *
@@ -53,6 +61,10 @@ export function supportLines(
   versions: ClusterVersions,
   running?: RunningCluster,
 ): readonly string[] {
-  const lines = [...talosLines(versions, running), ...kubernetesLines(versions)];
+  const lines = [
+    ...talosLines(versions, running),
+    ...kubernetesLines(versions),
+    ...ciliumLines(versions),
+  ];
   return lines.length === 0 ? [] : ["", ...lines];
 }

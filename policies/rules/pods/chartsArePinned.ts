@@ -1,8 +1,24 @@
+import type { ResourceValidationArgs } from "@pulumi/policy";
 import { isExactVersion, requestedVersion } from "../../../catalog/chartVersion";
+import { localChart } from "../../../config/base/render/chartSource";
+import { projectDirectory } from "../../../config/base/root";
+import { locationInputs } from "../../read/contents/sources";
 import { releaseOf } from "../../read/releases";
 import { releaseRule } from "../../engine/releaseRule";
-import { collectUnknowns } from "../../engine/unknown";
+import { collectUnknowns, known } from "../../engine/unknown";
 import { formatJson, textOrEmpty } from "../../../config/base/values";
+
+/** A folder, an archive or the URL of an archive is one chart. The provider ignores the version there. */
+function hasNoChoice(inputs: ResourceValidationArgs["props"]): boolean {
+  const location = locationInputs(inputs);
+  const source = {
+    chart: textOrEmpty(location.chart),
+    repository: textOrEmpty(location.repository),
+  };
+  if (source.chart === "") return false;
+  const isArchiveUrl = /^https?:\/\/.*\.tgz$/.test(source.chart);
+  return isArchiveUrl || localChart(source, projectDirectory()) !== undefined;
+}
 
 /** With a range or without a version, a later run may install another chart than the reviewed one. */
 export const chartsArePinned = releaseRule(
@@ -20,6 +36,7 @@ export const chartsArePinned = releaseRule(
     const { subject } = release;
     collectUnknowns([
       () => {
+        if (known(() => hasNoChoice(resource.props))?.value === true) return;
         // On a running cluster, the provider has replaced a range by the version that it selects.
         const version = requestedVersion(
           release.version,

@@ -40,6 +40,12 @@ it("asks for a newer Kubernetes first if the newest Talos needs it", () => {
   );
 });
 
+it("names a Kubernetes that Cilium is not tested with", () => {
+  const isNamed = (kubernetesVersion: string): boolean =>
+    planOf({ ...expired, kubernetesVersion }).includes("is not tested with Kubernetes");
+  expect(["v1.31.14", "v1.32.9", "v1.33.0"].map(isNamed)).toEqual([true, true, false]);
+});
+
 it("is absent for a supported Talos, and from a plan without a change", () => {
   expect(planOf({ ...expired, talosVersion: newestTalos })).not.toContain("security updates");
   expect(planOf(expired, "same")).toBe("main: no changes");

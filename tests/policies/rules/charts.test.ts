@@ -37,6 +37,10 @@ describeRule(chartsArePinned, {
       of: `version ${version}`,
       resources: [release("cilium", {}, { version })],
     })),
+    ...[__dirname, "https://example.org/charts/wiki-1.2.0.tgz"].map((chart) => ({
+      of: `no version for ${chart === __dirname ? "a local folder" : "the URL of an archive"}`,
+      resources: [release("wiki", {}, { chart, version: undefined, repositoryOpts: undefined })],
+    })),
     {
       of: "Flux with one artifact",
       resources: [
