@@ -1,5 +1,9 @@
 import { revokedToken } from "../simulation/hetzner/cloud";
-import { serveVendors, type VendorAccounts } from "../simulation/http/serveVendors";
+import {
+  type ProxmoxPlace,
+  serveVendors,
+  type VendorAccounts,
+} from "../simulation/http/serveVendors";
 import type { Lab } from "./lab";
 
 /** Like the simulated providers, these accounts have every token but `revokedToken`. */
@@ -17,13 +21,14 @@ export function openAccounts(): VendorAccounts {
   };
 }
 
-/** Serves the API of the lab's Hetzner while `work` runs. It has the Talos snapshot, so `hybrid up` starts no uploader. */
+/** Serves the API of the lab's Hetzner while `work` runs. It has the Talos snapshot, so `hybrid up` starts no uploader. @param proxmox where it also serves that of Proxmox */
 export async function withHetznerApi<T>(
   lab: Lab,
   work: (endpoint: string) => Promise<T>,
+  proxmox?: ProxmoxPlace,
 ): Promise<T> {
   lab.provideSnapshot();
-  const vendors = await serveVendors(lab.world, openAccounts());
+  const vendors = await serveVendors(lab.world, openAccounts(), proxmox);
   try {
     return await work(vendors.hetzner);
   } finally {

@@ -4,6 +4,7 @@ import { mountsOf, wipeDevices } from "./own/disks";
 import { hardwareResources } from "./own/hardware";
 import { allOwnMachines, ownMachineId, ownMachines } from "./own/machines";
 import { Store } from "./store";
+import { bootedSystem } from "./talos/bootedSystem";
 import { connect, type Target } from "./talos/connection";
 import { MachineApi } from "./talos/machineApi";
 import { recordsOf } from "./talos/records";
@@ -46,9 +47,12 @@ export function machineOperations(
     stage: (caller) => (ownOf(caller).inMaintenance ? "maintenance" : api.stage(target(caller))),
     hardware: (caller, type) => {
       const { own, running } = ownOf(caller);
-      const text = own && recordsOf(store).configurations.get(ownMachineId(own))?.running;
-      if (text && type.startsWith("MachineConfigs.config")) return { v1alpha1: text };
       return own && hardwareResources(own, running)[type.replace(/\.talos\.dev$/, "")];
+    },
+    system: (caller) => {
+      const { machine, record } = connect(store, machineVendors(store), target(caller));
+      const configurations = recordsOf(store).configurations.get(machine.id);
+      return record && configurations && bootedSystem(machine, record, configurations);
     },
     volumeDirectories: (caller, root) => {
       const { own, running } = ownOf(caller);

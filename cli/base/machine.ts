@@ -1,5 +1,6 @@
 // @lazyImports
 import { setTimeout as sleep } from "node:timers/promises";
+import { readBootState } from "../../components/gate/bootState";
 import { readHardware } from "../../components/machines/own/hardware";
 import { PassphraseCipher } from "../../config/base/secrets/passphraseCipher";
 import { run, type RunOptions, type RunResult } from "../../config/base/processes";
@@ -33,6 +34,7 @@ export interface Machine {
   readonly ensureTools: typeof ensureTools;
   readonly ensurePlugins: typeof ensurePlugins;
   readonly readHardware: typeof readHardware;
+  readonly readBootState: typeof readBootState;
   /** Whether a command may send requests to this discovery service. */
   readonly mayAskDiscovery: (endpoint: URL) => boolean;
 }
@@ -52,6 +54,7 @@ export const thisMachine: Machine = {
   ensureTools: (...args) => ensureTools(...args),
   ensurePlugins: (...args) => ensurePlugins(...args),
   readHardware: (...args) => readHardware(...args),
+  readBootState: (...args) => readBootState(...args),
   // Simulated nodes register nowhere. A drill with real Talos has a service of its own.
   mayAskDiscovery: ({ hostname }) =>
     !isSimulated() || ("HYBRID_REAL_TALOS" in process.env && !/\btalos\.dev\.?$/.test(hostname)),

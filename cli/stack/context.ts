@@ -47,6 +47,8 @@ export interface StackContext {
   readonly proxmox: Proxmox;
   /** Asks the Talos API of an existing machine. */
   readonly readHardware: Machine["readHardware"];
+  /** Asks the Talos API of a node what waits for its next boot. */
+  readonly readBootState: Machine["readBootState"];
   readonly mayAskDiscovery: Machine["mayAskDiscovery"];
   readonly keyMaker: Machine["keyMaker"];
   readonly terminal: Terminal;

@@ -139,6 +139,7 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
       return new Proxmox(this);
     },
     readHardware: machine.readHardware,
+    readBootState: machine.readBootState,
     mayAskDiscovery: machine.mayAskDiscovery,
     keyMaker: machine.keyMaker,
     terminal,

@@ -1,6 +1,13 @@
 import { parse } from "protobufjs";
 import { parse as parseYaml } from "yaml";
-import { type Json, type JsonObject, objectAt, textAt } from "../../config/base/json";
+import {
+  type Json,
+  type JsonObject,
+  numberAt,
+  objectAt,
+  objectsAt,
+  textAt,
+} from "../../config/base/json";
 import { messageOf } from "../../config/base/messageOf";
 import type { ClientCredentials } from "../certificates/clientCertificate";
 import { callTalos, type Connection, type TalosTarget } from "./talosApi";
@@ -12,9 +19,13 @@ const schema = parse(
   message ResourcesRequest { string namespace = 1; string type = 2; }
   message Spec { string yaml = 2; }
   message Time { int64 seconds = 1; int32 nanos = 2; }
-  message Metadata { string id = 3; Time updated = 8; }
+  message Metadata { string id = 3; string version = 4; Time updated = 8; }
   message Resource { Metadata metadata = 1; Spec spec = 2; }
-  message File { string error = 7; string relative_name = 9; }
+  message File { uint32 mode = 4; string error = 7; string relative_name = 9; }
+  message Data { bytes bytes = 2; }
+  message Process { int32 pid = 1; string args = 10; }
+  message Processes { repeated Process processes = 2; }
+  message ProcessesResponse { repeated Processes messages = 1; }
   message ResourcesResponse { Resource resource = 1; }
   `,
 ).root;
@@ -23,7 +34,7 @@ const encode = (type: string, message: object): Uint8Array =>
   schema.lookupType(type).encode(message).finish();
 
 /**
- * The spec of each resource of a type, with its `id` and the time `updated`. A spec that is a text is in `text`.
+ * The spec of each resource of a type, with its `id`, its `version` and the time `updated`. A spec that is a text is in `text`.
  *
  * @param type such as `Disks.block`
  * @throws Error with the cause alone
@@ -74,6 +85,71 @@ export async function listDirectory(
     if (textAt(file, "error") !== "") throw new Error(textAt(file, "error"));
     return textAt(file, "relativeName");
   });
+}
+
+const decode = (type: string, message: Uint8Array): Json =>
+  schema.lookupType(type).decode(message).toJSON();
+
+/** The messages of a method of `MachineService`; undefined if a file is missing. @throws Error with the cause alone */
+async function callMachine(
+  target: TalosTarget,
+  credentials: ClientCredentials,
+  method: string,
+  request: Uint8Array,
+  connection?: Connection,
+): Promise<readonly Buffer[] | undefined> {
+  const path = `/machine.MachineService/${method}`;
+  const response = await callTalos(target, credentials, path, request, undefined, connection);
+  if ("messages" in response) return response.messages;
+  if (/no such file or directory|not a directory/.test(response.detail)) return undefined;
+  throw new Error(response.detail);
+}
+
+/** The text of a node's file; undefined if it is missing. @throws Error with the cause alone */
+export async function readFile(
+  target: TalosTarget,
+  credentials: ClientCredentials,
+  path: string,
+  connection?: Connection,
+): Promise<string | undefined> {
+  const request = encode("FilesRequest", { root: path });
+  const messages = await callMachine(target, credentials, "Read", request, connection);
+  const chunks = messages?.map((message) =>
+    Buffer.from(textAt(decode("Data", message), "bytes"), "base64"),
+  );
+  return chunks && Buffer.concat(chunks).toString();
+}
+
+/** Such as 0o644; undefined if the file is missing. @throws Error with the cause alone */
+export async function permissionsOf(
+  target: TalosTarget,
+  credentials: ClientCredentials,
+  path: string,
+  connection?: Connection,
+): Promise<number | undefined> {
+  const request = encode("FilesRequest", { root: path });
+  const [message] = (await callMachine(target, credentials, "List", request, connection)) ?? [];
+  return message && numberAt(decode("File", message), "mode") & 0o777;
+}
+
+export interface NodeProcess {
+  readonly pid: number;
+  /** The program and its arguments, with spaces between them. */
+  readonly args: string;
+}
+
+/** @throws Error with the cause alone */
+export async function listProcesses(
+  target: TalosTarget,
+  credentials: ClientCredentials,
+  connection?: Connection,
+): Promise<readonly NodeProcess[]> {
+  const [message] =
+    (await callMachine(target, credentials, "Processes", new Uint8Array(), connection)) ?? [];
+  const [reply] = objectsAt(message && decode("ProcessesResponse", message), "messages");
+  const processes = objectsAt(reply, "processes");
+  if (processes.length === 0) throw new Error("it lists no process");
+  return processes.map((one) => ({ pid: numberAt(one, "pid"), args: textAt(one, "args") }));
 }
 
 /** Whether a control plane has the data of an etcd member, running or not; undefined if it does not tell. */

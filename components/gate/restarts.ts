@@ -5,6 +5,7 @@ import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { valueAt } from "../../config/base/values";
 import { minorDistance, tagOf } from "../../config/base/versions";
 import { patchesOf } from "../../config/deployed/state/nodes";
+import { changesRebootField } from "../../config/model/nodes/bootSettings";
 
 /** Inputs that change without a restart. Inputs that are not listed count as a restart. */
 const hetznerNoRestart = [
@@ -108,13 +109,17 @@ export const restartsBy = (
       : !noRestartProperties(type, inputs).includes(property),
   );
 
-/** Whether a node certainly reboots for other patches. Before 1.14, Talos does for udev rules. */
-export function needsReboot(old: readonly Json[], next: readonly Json[]): boolean {
-  const valuesIn = (patches: readonly Json[]): unknown =>
-    patches.flatMap((patch) => valueAt(patch, "machine", "udev") ?? []);
-  const version = tagOf(imageIn(next, "machine", "install"));
-  return minorDistance("v1.14.0", version) < 0 && !isDeepStrictEqual(valuesIn(old), valuesIn(next));
+/** Whether these patches are for a Talos that reboots for a machine config; undefined if they do not tell. */
+export function isRebootingTalos(patches: readonly Json[]): boolean | undefined {
+  const versions = patches.map((patch) => tagOf(imageIn([patch], "machine", "install")));
+  // An installer in `talosPatches` can have any tag.
+  const version = versions.findLast((tag) => /^v1\.\d+\.\d+/.test(tag));
+  return version === undefined ? undefined : minorDistance("v1.14.0", version) < 0;
 }
+
+/** Whether a node certainly reboots for other patches. */
+export const needsReboot = (old: readonly Json[], next: readonly Json[]): boolean =>
+  isRebootingTalos(next) === true && changesRebootField(old, next);
 
 /** Whether the patches in two inputs differ only in rules of the firewall, which Talos applies at once. */
 export function changesOnlyFirewall(...inputs: readonly [unknown, unknown]): boolean {

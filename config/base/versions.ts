@@ -15,6 +15,8 @@ interface TalosRelease extends SupportedVersion {
   readonly talosctl: string;
   /** The release of etcd that it runs. Absent for the one that `tools/go/etcd` pins. */
   readonly etcd?: string;
+  /** Its oldest release whose etcd can be upgraded to that of the next minor version. */
+  readonly upgradableFrom?: string;
   /** The day on which its security updates ended. Talos gives them to its two newest minor versions. */
   readonly endOfSupport?: string;
 }
@@ -32,6 +34,8 @@ const talosReleases: readonly TalosRelease[] = [
     kubernetes: ["1.31", "1.32", "1.33", "1.34", "1.35", "1.36"],
     release: previousTalos,
     talosctl: "v1.13.9",
+    // etcd 3.7 needs 3.6.11 on all members, and Talos 1.13.0 has 3.6.9.
+    upgradableFrom: "v1.13.1",
     endOfSupport: "2026-12-23",
   },
   {

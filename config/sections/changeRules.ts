@@ -91,9 +91,13 @@ const newServersOnly = { ...inPlace, note: "Applies to new servers." };
 const detachesIso = { ...nodeByNode, note: "The removal of an ISO resets its server." };
 const atVmStart = {
   ...inPlace,
-  note: "Applies when you restart the VM in Proxmox (docs/operate/operations.md#change-a-node).",
+  note: "Applies when you drain the node, and restart its VM in Proxmox.",
 };
-const atEtcdStart = { ...nodeByNode, note: "Applies at the next reboot of each control plane." };
+const atVmRestart = { ...inPlace, note: "Applies when `hybrid upgrade` restarts the VM." };
+const atEtcdStart = {
+  ...nodeByNode,
+  note: "Applies when `hybrid upgrade` reboots the control planes.",
+};
 const atVaultStart = {
   ...inPlace,
   note: "Applies when you restart the pods (docs/runbooks/vault.md#upgrade-vault).",
@@ -297,8 +301,8 @@ const rules = {
   "nodes[].machine.kexec": inPlace,
   "nodes[].machine.extensions": upgrade,
   "nodes[].extensions": upgrade,
-  "nodes[].cores": atVmStart,
-  "nodes[].memoryMiB": atVmStart,
+  "nodes[].cores": atVmRestart,
+  "nodes[].memoryMiB": atVmRestart,
   "nodes[].systemDiskGiB": needsReplacement("a VM keeps its system disk"),
   "nodes[].gpu": refused("a node gets its GPU and its taint only when it is created", otherNode),
   "nodes[].gpu.pciPath": atVmStart,
@@ -332,7 +336,7 @@ const rules = {
   registryMirrors: nodeByNode,
   talosPatches: {
     ...nodeByNode,
-    note: "Some fields reboot the node, without a drain. The encryption of a volume has the rule of `nodes[].diskEncryption`.",
+    note: "Some fields apply only at a boot (docs/operate/upgrades.md#changes-that-wait-for-a-reboot). The encryption of a volume has the rule of `nodes[].diskEncryption`.",
   },
   helmValues: { ...inPlace, note: "The chart decides which pods restart." },
   hetznerVolumes: {

@@ -106,7 +106,7 @@ const gpu = z.strictObject({
     .boolean()
     .default(false)
     .describe(
-      "Whether `hybrid up` can reboot this node. Otherwise a change that needs a reboot fails, because the GPU may not work after a reset.",
+      "Whether `hybrid upgrade` can reboot this node without `--gpu`, and Talos 1.13 for a change of its machine config. The GPU may not work after a reset.",
     ),
   allowSharedIommuGroup: z
     .boolean()

@@ -1,6 +1,6 @@
 import { prefixLengthOf } from "../../config/base/cidr";
 import { ProxmoxCluster } from "../proxmox/cluster";
-import { getHost, hosts, isHostDown, type ProxmoxHost } from "../proxmox/home";
+import { defaultCores, getHost, hosts, isHostDown, type ProxmoxHost } from "../proxmox/home";
 import { listPciDevices } from "../proxmox/pciDevices";
 import { checkPrivileges, hasPrivilege } from "../proxmox/permissions";
 import { setting } from "../settings";
@@ -36,7 +36,6 @@ const labNetwork: HostNetwork = {
 };
 
 const mib = 2 ** 20;
-const defaultCores = 16;
 
 function interfacesOf(cluster: ProxmoxCluster, host: ProxmoxHost, lan: HostNetwork): object[] {
   const cidr = lan.addresses[hosts(cluster.store).findIndex(({ name }) => name === host.name)];
@@ -60,13 +59,13 @@ const lanOf = ({ store }: ProxmoxCluster): HostNetwork =>
   setting(store, hostNetworkSetting, labNetwork);
 
 const listedVms = (cluster: ProxmoxCluster): readonly object[] =>
-  cluster.all("vm").map(({ vmId, node, status, config }) => ({
+  cluster.all("vm").map(({ vmId, node, status, config, running }) => ({
     type: "qemu",
     vmid: vmId,
     node,
     // Only its host knows them.
     ...(isHostDown(cluster.store, node) ? { status: "unknown" } : { status, name: config.name }),
-    maxmem: config.memoryMiB * mib,
+    maxmem: (running ?? config).memoryMiB * mib,
   }));
 
 const listedHosts = ({ store }: ProxmoxCluster): readonly object[] =>

@@ -35,6 +35,13 @@ export interface ServedVendors {
   readonly close: () => void;
 }
 
+/** Where the API of Proxmox listens, with its certificate and key. */
+export interface ProxmoxPlace {
+  readonly endpoint: URL;
+  readonly cert: string;
+  readonly key: string;
+}
+
 async function selfSigned(): Promise<{ readonly cert: string; readonly key: string }> {
   const keys = await webcrypto.subtle.generateKey(ecdsa, true, ["sign", "verify"]);
   const request = { name: "CN=pve", keys, signingAlgorithm: ecdsa };
@@ -43,13 +50,18 @@ async function selfSigned(): Promise<{ readonly cert: string; readonly key: stri
   return { cert: certificate.toString("pem"), key: x509.PemConverter.encode(key, "PRIVATE KEY") };
 }
 
-async function listen(server: Server): Promise<string> {
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+async function listen(server: Server, endpoint?: URL): Promise<string> {
+  const address = endpoint?.hostname ?? "127.0.0.1";
+  await once(server.listen(endpoint ? Number(endpoint.port || 443) : 0, address), "listening");
+  return `${address}:${(server.address() as AddressInfo).port}`;
 }
 
-/** Serves the HTTP APIs of the simulated vendors on this machine, as far as the commands and providers use them. */
-export async function serveVendors(store: Store, accounts: VendorAccounts): Promise<ServedVendors> {
+/** Serves the HTTP APIs of the simulated vendors on this machine, as far as the commands and providers use them. @param place default: a free port, with a self-signed certificate */
+export async function serveVendors(
+  store: Store,
+  accounts: VendorAccounts,
+  place?: ProxmoxPlace,
+): Promise<ServedVendors> {
   const requests: Request[] = [];
   const listener =
     (replyTo: (request: Request) => Reply): RequestListener =>
@@ -83,13 +95,13 @@ export async function serveVendors(store: Store, accounts: VendorAccounts): Prom
     ),
   );
   const proxmox = createTlsServer(
-    await selfSigned(),
+    place ? { cert: place.cert, key: place.key } : await selfSigned(),
     listener((request) => proxmoxReply(store, accounts.proxmoxTokens, request)),
   );
   const plain = `http://${await listen(hetzner)}`;
   return {
     hetzner: `${plain}/v1`,
-    proxmox: `https://${await listen(proxmox)}/`,
+    proxmox: `https://${await listen(proxmox, place?.endpoint)}/`,
     publicAddressUrl: `${plain}/ip`,
     requests,
     close: () => {

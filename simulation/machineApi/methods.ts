@@ -30,7 +30,10 @@ const messages = parse(
   `
   syntax = "proto3";
   message ResetRequest { bool graceful = 1; bool reboot = 2; repeated Text partitions = 3; }
-  message FileInfo { string name = 2; string relative_name = 9; }
+  message FileInfo { string name = 2; uint32 mode = 4; string relative_name = 9; }
+  message Process { int32 pid = 1; string executable = 9; string args = 10; }
+  message Processes { Metadata metadata = 1; repeated Process processes = 2; }
+  message ProcessesResponse { repeated Processes messages = 1; }
   message WipeRequest { repeated Text devices = 1; }
   message Version { string tag = 1; string arch = 6; }
   message RemoveMemberRequest { uint64 member_id = 1; }
@@ -98,6 +101,11 @@ export async function execute(
   };
   const operation = <K extends keyof MachineOperations>(name: K): MachineOperations[K] =>
     operations[name] ?? unimplemented();
+  const fileAt = (path: string) => {
+    const file = (operation("system")(caller) ?? unimplemented()).files.get(path);
+    if (file !== undefined) return file;
+    throw new VendorError(`stat ${path}: no such file or directory`, "NotFound");
+  };
   const isNewService = /^(Image|Lifecycle)Service/.test(method);
   if (isNewService && minorDistance("v1.13.0", operation("boot")(caller).version) < 0)
     unimplemented();
@@ -132,12 +140,22 @@ export async function execute(
         );
         return chunksOf(Buffer.from(`proc /proc proc\n${lines.join("")}`));
       }
-      if (read("Text")["text"] !== "/proc/sys/kernel/random/boot_id") unimplemented();
-      return chunksOf(Buffer.from(`${operation("boot")(caller).id}\n`));
+      if (read("Text")["text"] === "/proc/sys/kernel/random/boot_id")
+        return chunksOf(Buffer.from(`${operation("boot")(caller).id}\n`));
+      return chunksOf(Buffer.from(fileAt(String(read("Text")["text"])).content));
+    case "MachineService/Processes": {
+      const processes = (operation("system")(caller) ?? unimplemented()).processes.map(
+        (process) => ({ ...process, executable: process.args.split(" ", 1)[0] }),
+      );
+      return [encode("ProcessesResponse", { messages: [{ processes }] })];
+    }
     case "MachineService/List": {
       const root = String(read("Text")["text"]);
       const isMount = posix.dirname(root) === "/var/mnt";
-      if (!isMount && root !== "/var/lib/etcd/member") unimplemented();
+      if (!isMount && root !== "/var/lib/etcd/member") {
+        const { mode } = fileAt(root);
+        return [encode("FileInfo", { name: root, mode, relative_name: posix.basename(root) })];
+      }
       const names = isMount
         ? operation("volumeDirectories")(caller, root)
         : operation("hasEtcdData")(caller) && [];
@@ -156,6 +174,7 @@ export async function execute(
           peers: () => operation("peers")(caller),
           stage: () => operation("stage")(caller),
           hardware: (type) => operation("hardware")(caller, type),
+          system: () => operations.system?.(caller),
         }) ?? unimplemented()
       );
     case "MachineService/ImagePull":

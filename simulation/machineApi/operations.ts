@@ -1,4 +1,5 @@
 import type { Specs } from "../own/hardware";
+import type { BootedSystem } from "../talos/bootedSystem";
 import type { ResetOptions } from "../talos/machineApi";
 import type { Boot } from "../talos/records";
 
@@ -26,6 +27,8 @@ export interface MachineOperations {
   readonly removeMember: (caller: Caller, memberId: string) => void;
   readonly boot: (caller: Caller) => Boot;
   readonly stage: (caller: Caller) => string;
+  /** Undefined in maintenance mode. */
+  readonly system: (caller: Caller) => BootedSystem | undefined;
   readonly hasEtcdData: (caller: Caller) => boolean;
   /** The names of PersistentVolumes. */
   readonly mountedVolumes: (caller: Caller) => readonly string[];

@@ -1,6 +1,7 @@
 import { parse } from "protobufjs";
 import { stringify } from "yaml";
 import type { Specs } from "../own/hardware";
+import type { BootedSystem } from "../talos/bootedSystem";
 import type { Boot } from "../talos/records";
 import type { PeerStatus } from "./operations";
 
@@ -40,25 +41,32 @@ interface Sources {
   readonly peers: () => readonly PeerStatus[];
   readonly stage: () => string;
   readonly hardware: (type: string) => Specs | undefined;
+  readonly system: () => BootedSystem | undefined;
 }
 
 const encode = (name: string, message: object): Uint8Array =>
   messages.lookupType(name).encode(message).finish();
 
-const response = (namespace: string, type: string, id: string, spec: object): Uint8Array =>
+const response = (
+  namespace: string,
+  type: string,
+  id: string,
+  spec: object,
+  version = 1,
+): Uint8Array =>
   encode("ListResponse", {
-    resource: { metadata: { namespace, type, id, version: "1", phase: "running" }, spec },
+    resource: { metadata: { namespace, type, id, version: `${version}`, phase: "running" }, spec },
   });
 
 /**
  * The response to a request for a list of resources. Only the stage, KubeSpan's peers, the hardware of existing
- * machines and the extensions are simulated, and of the extensions only the one that names the schematic.
+ * machines, those of `BootedSystem` and the extensions are simulated, and of the extensions only the one that names the schematic.
  *
  * @returns undefined for any other type
  */
 export function listResources(
   body: Uint8Array,
-  { boot, peers, stage, hardware }: Sources,
+  { boot, peers, stage, hardware, system }: Sources,
 ): readonly Uint8Array[] | undefined {
   const request = messages.lookupType("ListRequest");
   const { namespace = "", type = "" } = request.toObject(request.decode(body)) as Record<
@@ -84,6 +92,11 @@ export function listResources(
     return [response(machineStatuses.namespace, machineStatuses.type, "machine", spec)];
   }
   if (type !== extensions.type) {
+    const ofSystem = system()?.resources[type.replace(/\.talos\.dev$/, "")];
+    if (ofSystem !== undefined)
+      return Object.entries(ofSystem).map(([id, { version, spec }]) =>
+        response(namespace, type, id, { yaml_spec: stringify(spec) }, version),
+      );
     const specs = hardware(type);
     return (
       specs &&

@@ -36,12 +36,14 @@ export interface Datastore {
 export interface ProxmoxHost {
   readonly name: string;
   readonly memoryMiB: number;
-  /** Only the HTTP API reports it. */
+  /** Default: `defaultCores`. No VM with more starts on it. */
   readonly cores?: number;
   readonly bridges: readonly string[];
   readonly pciDevices: readonly PciDevice[];
   readonly datastores: readonly Datastore[];
 }
+
+export const defaultCores = 16;
 
 /** Setting with the hosts, as `readonly ProxmoxHost[]`. */
 export const hostsSetting = "proxmox.hosts";

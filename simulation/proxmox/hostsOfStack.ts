@@ -3,7 +3,7 @@ import { hostOf, isVm } from "../../config/model/nodes/topology";
 import type { Settings } from "../../config/sections/settings";
 import { changeSetting, setting } from "../settings";
 import type { Store } from "../store";
-import { atlas, type Datastore, hostsSetting, type ProxmoxHost } from "./home";
+import { atlas, type Datastore, defaultCores, hostsSetting, type ProxmoxHost } from "./home";
 import { ownerPrivilegesSetting, ownerPrivilegesWithHa } from "./permissions";
 
 type Proxmox = Settings["sites"]["home"]["proxmox"];
@@ -43,6 +43,7 @@ export function hostsOfStack({
       atlas.memoryMiB,
       on(name).reduce((sum, { memoryMiB }) => sum + memoryMiB, 0),
     ),
+    cores: Math.max(defaultCores, ...on(name).map(({ cores }) => cores)),
     bridges: [sites.home.proxmox.bridge],
     pciDevices: on(name).flatMap(({ gpu }) => {
       if (gpu === undefined) return [];

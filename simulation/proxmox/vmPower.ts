@@ -1,6 +1,7 @@
 import { logPower } from "../powerLog";
+import { VendorError } from "../vendorError";
 import type { ProxmoxCluster } from "./cluster";
-import { canAccess, getHost, proxmoxError } from "./home";
+import { canAccess, defaultCores, getHost, proxmoxError } from "./home";
 import { deviceAddress } from "./hostObjects";
 import type { Vm } from "./objects";
 import { checkPrivileges } from "./permissions";
@@ -30,6 +31,9 @@ export function reserveResources(
     throw proxmoxError(500, `PCI device '${device}' already in use by VMID '${user.vmId}'`);
   }
   const { cores, memoryMiB } = config;
+  const hostCores = host.cores ?? defaultCores;
+  if (cores > hostCores)
+    throw proxmoxError(500, `MAX ${hostCores} vcpus allowed per VM on this node`);
   const free = others.reduce(
     (left, { running }) => left - (running?.memoryMiB ?? 0),
     host.memoryMiB,
@@ -68,3 +72,14 @@ function setPower(cluster: ProxmoxCluster, vmId: number, power: "off" | "on"): V
 
 export const startVm = (cluster: ProxmoxCluster, vmId: number): Vm => setPower(cluster, vmId, "on");
 export const stopVm = (cluster: ProxmoxCluster, vmId: number): Vm => setPower(cluster, vmId, "off");
+
+/** Applies the pending settings. The start is a task of its own: if it fails, the VM stays off, and the reboot succeeds. */
+export function rebootVm(cluster: ProxmoxCluster, vmId: number): void {
+  if (getVm(cluster, vmId).status !== "running") throw proxmoxError(500, `VM ${vmId} not running`);
+  stopVm(cluster, vmId);
+  try {
+    startVm(cluster, vmId);
+  } catch (error) {
+    if (!(error instanceof VendorError)) throw error;
+  }
+}

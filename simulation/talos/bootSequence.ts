@@ -12,9 +12,9 @@ const trustdPort = 50001;
 /** The services that a machine waits for at each boot. */
 export const allServices: readonly Service[] = ["apid", "kubelet", "etcd", "extensions"];
 
-/** Without `/var`, neither etcd nor the kubelet starts. */
-export const hasVar = ({ disks }: Records, { id }: Machine): boolean =>
-  disks.get(id)?.errors["EPHEMERAL"] === undefined;
+/** Without `/var`, or after a failure of `machine.files`, neither etcd nor the kubelet starts. */
+export const startsServices = ({ disks, machines }: Records, { id }: Machine): boolean =>
+  disks.get(id)?.errors["EPHEMERAL"] === undefined && machines.get(id)?.failure !== "files";
 
 /** Mounts the volumes of a machine that starts, and retries failed ones. */
 export function updateDisk({ disks }: Records, machine: Machine, record: InstalledMachine): void {
@@ -46,7 +46,7 @@ export function startServices(records: Records, network: Network, faults: TalosF
     const { margin = -1, group = [] } = records.clusters.get(running.clusterId) ?? {};
     const starts: Readonly<Record<Service, boolean>> = {
       apid: !isWorker || reachesTrustd(records, network, { machine, ...running }),
-      kubelet: hasVar(records, machine),
+      kubelet: startsServices(records, machine),
       etcd: isWorker || (margin >= 0 && group.includes(etcd?.memberId ?? "")),
       extensions:
         !faults.isPending("serviceWaits", machine.name) &&

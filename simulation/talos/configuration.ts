@@ -103,7 +103,7 @@ const kubeSpanSchema = z
   })
   .prefault({});
 
-const documentsOf = (text: string): readonly Json[] =>
+export const documentsOf = (text: string): readonly Json[] =>
   parseAllDocuments(text)
     .map((document) => document.toJS() as Json)
     .filter((document) => document !== null);
@@ -205,7 +205,7 @@ export function clusterKeys(text: string): ClusterKeys {
   };
 }
 
-/** Fields of `machine` that Talos applies without a reboot. */
+/** Fields of `machine` that Talos 1.13 applies without a reboot. */
 const fieldsWithoutReboot = [
   "acceptedCAs",
   "ca",
@@ -238,7 +238,7 @@ const featuresWithoutReboot = [
 const without = (fields: object, keys: readonly string[]): object =>
   Object.fromEntries(Object.entries(fields).filter(([key]) => !keys.includes(key)));
 
-/** Whether a change of the configuration needs a reboot. */
+/** Whether Talos 1.13 reboots for a change of the configuration. */
 export function needsReboot(current: string, next: string): boolean {
   const rebootFields = (text: string): unknown => {
     const machine = objectAt(documentOf(text), "machine");

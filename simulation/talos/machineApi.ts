@@ -1,3 +1,4 @@
+import { minorDistance } from "../../config/base/versions";
 import type { Machine, MachineVendor } from "../machine";
 import { readNetwork } from "../network/network";
 import { Outages } from "../outages";
@@ -20,7 +21,7 @@ import {
 } from "./updateRecords";
 import { validationErrors } from "./talosctl";
 
-/** Whether a machine reboots if the new configuration needs it, or rejects the configuration. */
+/** Whether Talos 1.13 reboots if the new configuration needs it, or rejects the configuration. */
 export type ApplyMode = "auto" | "no_reboot";
 
 export interface ResetOptions {
@@ -66,10 +67,11 @@ export class MachineApi {
       // The machine may have changed during the validation.
       const { machine, record } = connect(this.store, this.vendors, target);
       const { machines, configurations } = this.#records;
-      if (
-        record !== undefined &&
-        needsReboot(configurations.get(machine.id)?.running ?? "", text)
-      ) {
+      const { running: former = text, earlier = [] } = configurations.get(machine.id) ?? {};
+      // Talos 1.14 applies every change at once, as far as it can, in either mode.
+      const mayReboot =
+        record !== undefined && minorDistance("v1.14.0", bootOf(machine, record).version) < 0;
+      if (mayReboot && needsReboot(former, text)) {
         if (mode === "no_reboot") {
           throw rpcError(
             "InvalidArgument",
@@ -83,7 +85,10 @@ export class MachineApi {
       const boot = record?.boot ?? installed ?? bootOf(machine, { ...record, running });
       // A new or rebooting machine starts with the update of the records.
       machines.put(machine.id, { isUp: false, ...machines.get(machine.id), running, boot });
-      configurations.put(machine.id, { running: text });
+      configurations.put(machine.id, {
+        running: text,
+        earlier: former === text ? earlier : [...earlier, former],
+      });
       updateRecords(this.store, this.vendors);
     });
   }

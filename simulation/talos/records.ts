@@ -36,6 +36,8 @@ export interface InstalledMachine {
   readonly isUp: boolean;
   /** The services that have not started since its boot. With any, its stage is `booting`. */
   readonly waitsFor?: readonly Service[];
+  /** What its boot has failed at. After `files`, it starts neither etcd nor the kubelet. */
+  readonly failure?: "files" | "etcd" | undefined;
   /** Whether a reset has deleted its etcd data, and kept its machine config. */
   readonly wasReset?: true;
   /** The etcd member on its disk; undefined if the data directory is empty. */
@@ -91,11 +93,17 @@ export interface EtcdEvent {
   readonly margin: number;
 }
 
+export interface Configurations {
+  readonly running: string;
+  /** The others since its boot. The first is the one that it has booted with. */
+  readonly earlier?: readonly string[];
+}
+
 /** Records of the Talos machines, their clusters and nodes. */
 export interface Records {
   readonly machines: Collection<InstalledMachine>;
   /** The complete configurations. They contain keys. */
-  readonly configurations: Collection<{ readonly running: string }>;
+  readonly configurations: Collection<Configurations>;
   /** The system disks. They outlast a reset. */
   readonly disks: Collection<Disk>;
   /** For each machine, the vendor's ID of the disk that it has mounted for each PersistentVolume. */

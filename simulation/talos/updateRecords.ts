@@ -1,14 +1,16 @@
+import { randomUUID } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
-import type { MachineVendor } from "../machine";
+import type { Machine, MachineVendor } from "../machine";
 import { reaches } from "../network/kubeSpan";
 import { type Network, readNetwork } from "../network/network";
 import { powerEvents } from "../powerLog";
 import type { Store } from "../store";
-import { allServices, hasVar, startServices, updateDisk } from "./bootSequence";
+import { allServices, startsServices, startServices, updateDisk } from "./bootSequence";
+import { bootFailure } from "./bootedSystem";
 import { Etcd, knows, type Participant } from "./etcd";
 import { TalosFaults } from "./faults";
 import { nodeAddress, nodeName, simulatedNode } from "./node";
-import { type Cluster, type InstalledMachine, type Records, recordsOf } from "./records";
+import { bootOf, type Cluster, type InstalledMachine, type Records, recordsOf } from "./records";
 
 const apiServerPort = 6443;
 /** Kind of the object that stores the number of replayed power events. */
@@ -87,10 +89,26 @@ function updateMachine(
   const isUp = network.isUp(machine);
   if (isUp) updateDisk(records, machine, record);
   if (isUp !== record.isUp) {
-    records.machines.put(id, { ...record, isUp, waitsFor: allServices });
+    const booted = isUp ? started(records, machine, record) : stopped(machine, record);
+    records.machines.put(id, { ...record, ...booted, isUp, waitsFor: allServices });
     records.mounts.remove(id);
   }
 }
+
+/** A machine boots with its current machine config. */
+function started(
+  { configurations }: Records,
+  machine: Machine,
+  record: InstalledMachine,
+): Partial<InstalledMachine> {
+  const running = configurations.get(machine.id)?.running;
+  if (running === undefined) return {};
+  configurations.put(machine.id, { running });
+  return { failure: bootFailure(running, bootOf(machine, record).version) };
+}
+
+const stopped = (machine: Machine, record: InstalledMachine): Partial<InstalledMachine> =>
+  machine.isDisconnected ? {} : { boot: { ...bootOf(machine, record), id: randomUUID() } };
 
 /** Deletes the configuration and the etcd data of a machine. */
 export function deleteMachineRecord(records: Records, id: string): void {
@@ -121,8 +139,9 @@ export function participantsOf(
       name: nodeName(machine, running),
       address: nodeAddress(machine, running),
       isEtcdHealthy:
-        hasVar(records, machine) &&
+        startsServices(records, machine) &&
         !faults.isPending("etcdUnhealthy", machine.name) &&
+        record.failure !== "etcd" &&
         record.boot?.rejectsEtcdData !== true,
     };
   });
@@ -178,7 +197,7 @@ function registerNodes(
   const connected = participants.filter(
     (participant) =>
       network.isUp(participant.machine) &&
-      hasVar(records, participant.machine) &&
+      startsServices(records, participant.machine) &&
       serving.some(
         (server) =>
           knows(participant, server) && reaches(network, participant, server, apiServerPort),

@@ -130,8 +130,9 @@ describe("a cluster", () => {
     });
   });
 
-  it("reboots a machine if the change needs it, and etcd reports the outage", async () => {
+  it("with Talos 1.13, reboots a machine if the change needs it, and etcd reports the outage", async () => {
     const edit = (text: string): string => text.replace("machine:\n", "machine:\n    udev: {}\n");
+    world.setVersion("vps1", "v1.13.14");
     await expect(world.apply("vps1", edit, "no_reboot")).rejects.toThrow(
       "this config change can't be applied in immediate mode",
     );

@@ -150,8 +150,9 @@ it("starts a second etcd on an empty control plane, which joins the first after 
   expect(memberCounts()).toEqual([2, 2]);
 });
 
-it("changes only some features without a reboot", async () => {
+it("with Talos 1.13, changes only some features without a reboot", async () => {
   await world.apply("home");
+  world.setVersion("home", "v1.13.14");
   await applyWith([{ machine: { features: { kubePrism: { port: 7446 } } } }]);
   await expect(applyWith([{ machine: { features: { diskQuotaSupport: false } } }])).rejects.toThrow(
     "immediate mode",

@@ -16,6 +16,7 @@ import { type Properties, revealAll } from "../../simulation/plugins/values";
 import { Store } from "../../simulation/store";
 import type { ClientConfiguration, Target } from "../../simulation/talos/connection";
 import { type ApplyMode, MachineApi } from "../../simulation/talos/machineApi";
+import { bootOf, recordsOf } from "../../simulation/talos/records";
 import { generateConfiguration, patchConfiguration } from "../../simulation/talos/talosctl";
 import { homeNode, settings, vpsNode } from "../support/settings";
 
@@ -136,6 +137,14 @@ export class TalosWorld implements MachineVendor {
   public target(key: NodeKey, { client }: Authority = this.authority): Target {
     const [, address] = nodes[key];
     return { node: address, endpoint: address, client };
+  }
+
+  /** As if the machine had booted this Talos. */
+  public setVersion(key: NodeKey, version: string): void {
+    const [machine, { machines }] = [this.get(key), recordsOf(this.store)];
+    const record = machines.get(machine.id);
+    if (record)
+      machines.put(machine.id, { ...record, boot: { ...bootOf(machine, record), version } });
   }
 
   /** Applies a node's configuration after an optional edit. */

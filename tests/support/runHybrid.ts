@@ -7,6 +7,7 @@ import { runCommandLine } from "../../cli/commandLine/runCommandLine";
 import { extended, type StackContext } from "../../cli/stack/context";
 import { openContext } from "../../cli/stack/openContext";
 import { Hetzner } from "../../cli/stack/vendors/hetzner";
+import type { BootState } from "../../components/gate/bootState";
 import type { Hardware } from "../../components/machines/own/hardware";
 import { messageOf } from "../../config/base/messageOf";
 import { skipCheckpointsVariable, skipsCheckpoints } from "../../config/base/pulumi/checkpoints";
@@ -37,9 +38,19 @@ export function ran(answer: Answer): Promise<RunResult> {
 export type FakeProgram =
   "real" | ((args: readonly string[], options: RunOptions) => Answer | Promise<Answer>);
 
+export const nothingWaits: BootState = {
+  waiting: [],
+  failingFiles: [],
+  etcdFlags: [],
+  memoryMiB: 0,
+  cores: 0,
+};
+
 export interface MachineInput {
   /** The existing machines by their addresses. */
   readonly hardware?: Readonly<Record<string, Hardware>>;
+  /** What the node at an address reports. Default: `nothingWaits`. */
+  readonly bootState?: (address: string) => BootState | { readonly cause: string };
   /** By name. Any other program is not installed. */
   readonly programs?: Readonly<Record<string, FakeProgram>>;
   /** Downloads the missing provider plugins, so the test must set RELEASE_MIRROR. */
@@ -119,6 +130,10 @@ export function fakeMachine(given: MachineInput = {}): FakeMachine {
     streams: { stdin, stdout, stderr },
     keyMaker,
     mayAskDiscovery: ({ hostname }) => hostname === "127.0.0.1",
+    readBootState: (target) =>
+      Promise.resolve(
+        given.bootState?.(typeof target === "string" ? target : target.node) ?? nothingWaits,
+      ),
     readHardware: (address) =>
       Promise.resolve(
         given.hardware?.[address] ?? { cause: `no Talos answers at ${address}`, fix: "start it" },

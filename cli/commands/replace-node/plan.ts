@@ -5,7 +5,7 @@ import { machineStorageClass } from "../../../config/model/storage/volumeClasses
 import type { NodeContext } from "../../deploy/nodes/context";
 import { healthProblems } from "../../deploy/nodes/health";
 import { isResponding } from "../../deploy/nodes/liveness";
-import { needsGpuConsent } from "../../deploy/nodes/preparation";
+import { needsGpuConsent } from "../../../config/model/nodes/labels";
 import {
   describeVolume,
   isRecoverable,

@@ -1,5 +1,6 @@
 import { readJournal } from "../../backups/loss/journal";
 import { printStatus } from "../../health/status/printStatus";
+import { talosAccessOf } from "../../health/status/reboots";
 import type { Invocation } from "../../stack/command";
 import { wantedOf } from "../../stack/wantedSettings";
 
@@ -7,5 +8,10 @@ export function run(context: Invocation<{ readonly json: boolean }>): Promise<nu
   const wanted = wantedOf(context.directory, context.stack);
   for (const finding of wanted.findings ?? []) context.terminal.warn(finding);
   const isRestoring = readJournal(context) !== undefined;
-  return printStatus(context, { ...wanted, isRestoring }, context.options.json);
+  return printStatus(
+    context,
+    { ...wanted, isRestoring },
+    context.options.json,
+    talosAccessOf(context),
+  );
 }

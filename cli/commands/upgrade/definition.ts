@@ -3,7 +3,8 @@ import { defineCommand } from "../../stack/command";
 
 export const upgradeCommand = defineCommand({
   name: "upgrade",
-  summary: "bring the nodes to the versions and Talos extensions of the stack file",
+  summary:
+    "bring the nodes to the versions and Talos extensions of the stack file, and apply what waits for a reboot",
   details:
     "It prints its plan, asks, and changes one node after the other. The same command continues an interrupted upgrade.",
   stack: true,

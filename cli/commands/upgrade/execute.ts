@@ -21,6 +21,7 @@ import { policyPack } from "../../stack/state/runEngine";
 import { forecastDrain, readDrainObjects } from "./drainForecast";
 import { findingsText, onlyNodes, previewFindings, versionTargets, wholeStack } from "./findings";
 import { kubernetesRollback, upgradeKubernetes } from "./kubernetesStep";
+import { dueReboot, rebootAdvice, rebootNode } from "./rebootStep";
 import { talosRollback, upgradeTalos } from "./talosStep";
 
 /** Waits until the cluster can take the next step. Earlier drains have moved pods since the plan. */
@@ -45,20 +46,26 @@ async function runStep(context: NodeContext, journal: Journal, step: UpgradeStep
   if (node === undefined) return;
   const isTalos = step.part === "talos";
   try {
-    await (isTalos ? upgradeTalos(context, journal, node, step) : upgradeKubernetes(context, step));
+    if (step.waiting) await rebootNode(context, journal, node, step);
+    else if (isTalos) await upgradeTalos(context, journal, node, step);
+    else await upgradeKubernetes(context, step);
     await awaitHealthy(context);
   } catch (error) {
     const isUnchanged = isTalos && journal.progress?.bootId === undefined;
     const rollback = isTalos
       ? talosRollback(context, node, step)
       : kubernetesRollback(context, step);
+    const ofUpgrade = isUnchanged
+      ? [`Nothing was installed on ${node.name}.`]
+      : [`To roll ${node.name} back:`, ...rollback];
+    const ofReboot = isUnchanged
+      ? [`${node.name} has not rebooted.`]
+      : rebootAdvice(context, node, step);
     const lines = [
       `${describeStep(step)} failed: ${messageOf(error)}`,
       "",
       "The upgrade has stopped, and changes no other node.",
-      ...(isUnchanged
-        ? [`Nothing was installed on ${node.name}.`]
-        : [`To roll ${node.name} back:`, ...rollback]),
+      ...(step.waiting ? ofReboot : ofUpgrade),
     ];
     throw new Error(lines.join("\n"), { cause: error });
   }
@@ -66,28 +73,39 @@ async function runStep(context: NodeContext, journal: Journal, step: UpgradeStep
 
 interface ConfirmedUpgrade {
   readonly target: UpgradeTarget;
+  /** Without `pulumi up`. */
   readonly stepCount: number;
+  /** The steps after `pulumi up`. No other node reboots for a waiting change. */
+  readonly reboots: readonly UpgradeStep[];
   /** The nodes that `pulumi up` reboots for their machine config. */
   readonly rebootedLast: readonly string[];
 }
 
-/** Runs the interrupted step, then one step after the other until the target runs, then `pulumi up`. */
+/** Runs the interrupted step, then one step after the other until the target runs, then `pulumi up`, then the reboots. */
 export async function execute(
   context: NodeContext,
   journal: Journal,
-  { target, stepCount, rebootedLast }: ConfirmedUpgrade,
+  { target, stepCount, reboots, rebootedLast }: ConfirmedUpgrade,
   checkStackFile: () => void,
 ): Promise<void> {
-  for (let number = 1; ; number += 1) {
+  let number = 0;
+  const announce = (text: string): void => {
+    number += 1;
+    context.progress.say(`[${number}/${stepCount + 1}] ${text}`);
+  };
+  const run = async (step: UpgradeStep): Promise<void> => {
+    await journal.update({ step });
+    announce(`${describeStep(step)} …`);
+    await runStep(context, journal, step);
+    await journal.update({ step: undefined, bootId: undefined });
+  };
+  for (;;) {
     const step = journal.progress?.step ?? (await nextStep(context, target));
     checkStackFile();
     if (step === undefined) break;
-    await journal.update({ step });
-    context.progress.say(`[${number}/${stepCount + 1}] ${describeStep(step)} …`);
-    await runStep(context, journal, step);
-    await journal.update({ step: undefined, bootId: undefined });
+    await run(step);
   }
-  context.progress.say(`[${stepCount + 1}/${stepCount + 1}] pulumi up …`);
+  announce("pulumi up …");
   // The code may have changed since the plan, and a continued upgrade has not previewed it.
   const findings = await previewFindings(context, false);
   const scope = findings.length > 0 ? versionTargets(context) : policyPack;
@@ -96,5 +114,18 @@ export async function execute(
   const options = findings.length > 0 ? onlyNodes : wholeStack;
   await deployNodes(context, ["--skip-preview", "--suppress-outputs", ...scope], options);
   await awaitHealthy(context);
+  for (const planned of reboots) {
+    checkStackFile();
+    const node = context.nodes.find(({ name }) => name === planned.node);
+    const step = node && (await dueReboot(context, node, planned));
+    if (step === undefined) {
+      announce(`${planned.node}: a reboot would change nothing`);
+      continue;
+    }
+    const obstacles = async (): Promise<readonly string[]> =>
+      forecastDrain(step.node, await readDrainObjects(context)).refusals;
+    await waitForNodes(context, "a healthy cluster", obstacles, afterRestart);
+    await run(step);
+  }
   if (findings.length > 0) context.terminal.print(findingsText(context, findings));
 }

@@ -79,18 +79,34 @@ export function rescaleRefusals(context: NodeContext): Promise<readonly string[]
   );
 }
 
-/** The nodes that the last step reboots, such as for their first device. */
-export function lastReboots(context: NodeContext, target: UpgradeTarget): readonly string[] {
+interface PatchEdit {
+  readonly before: readonly Json[];
+  readonly after: readonly Json[];
+}
+
+/** The patches of each deployed node, before and after the upgrade's `pulumi up`. */
+export function patchEdits(
+  context: NodeContext,
+  target: UpgradeTarget,
+): ReadonlyMap<string, PatchEdit> {
   const { resources } = context;
   // Without a version in the stack file, the settings have that of a new cluster.
   const cluster = { ...context.settings.cluster, ...deployedVersions(resources), ...target };
   const settings = { ...context.settings, cluster };
-  return settings.nodes.flatMap((node) => {
-    const urn = configurationUrn(context, node.name);
-    const old = patchesOf(
-      (resources.find((resource) => resource.urn === urn)?.inputs ?? {}) as Json,
-    );
-    const next = nodeDocuments(settings, node, clusterMtu(settings.sites)) as readonly Json[];
-    return old.length > 0 && needsReboot(old, next) ? node.name : [];
-  });
+  return new Map(
+    settings.nodes.flatMap((node) => {
+      const urn = configurationUrn(context, node.name);
+      const before = patchesOf(
+        (resources.find((resource) => resource.urn === urn)?.inputs ?? {}) as Json,
+      );
+      const after = nodeDocuments(settings, node, clusterMtu(settings.sites)) as readonly Json[];
+      return before.length > 0 ? [[node.name, { before, after }] as const] : [];
+    }),
+  );
 }
+
+/** The nodes that Talos 1.13 reboots during that `pulumi up`, such as for their first device. */
+export const lastReboots = (context: NodeContext, target: UpgradeTarget): readonly string[] =>
+  [...patchEdits(context, target)].flatMap(([name, { before, after }]) =>
+    needsReboot(before, after) ? name : [],
+  );

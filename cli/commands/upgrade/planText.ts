@@ -4,7 +4,7 @@ import type { Settings } from "../../../config/sections/settings";
 import { table } from "../../base/terminal/table";
 import {
   describeChange,
-  partNames,
+  describePart,
   raisesEtcd,
   type UpgradeStep,
 } from "../../deploy/nodes/upgradeSteps";
@@ -104,19 +104,21 @@ export function planText(
     (sum, step) => sum + minutesOf(settings, step),
     minutes.update,
   );
+  const rowOf = (step: UpgradeStep): readonly string[] => [
+    step.node,
+    describePart(step),
+    describeChange(step),
+    `${minutesOf(settings, step)} min`,
+  ];
   const rows = [
-    ...steps.map((step) => [
-      step.node,
-      partNames[step.part],
-      describeChange(step),
-      `${minutesOf(settings, step)} min`,
-    ]),
+    ...steps.filter(({ waiting }) => !waiting).map(rowOf),
     [
       "the stack",
       "pulumi up",
       lastReboots.map((name) => `${name} reboots`).join(", "),
       `${minutes.update} min`,
     ],
+    ...steps.filter(({ waiting }) => waiting).map(rowOf),
   ];
   const downtimes = downtimesOf(settings, steps, drains);
   return [

@@ -5,16 +5,20 @@ import { formatValue } from "../../../config/problems/problem";
 import type { Settings } from "../../../config/sections/settings";
 import { schematicIdOf } from "../../../config/model/nodes/schematicId";
 import {
+  isOlder,
   minorDistance,
   minorOf,
   parseVersion,
   supportedVersions,
   tagOf,
+  talosReleaseOf,
   versionObstacle,
 } from "../../../config/base/versions";
-import { gpuRisk, needsGpuConsent } from "../../deploy/nodes/preparation";
+import { needsGpuConsent } from "../../../config/model/nodes/labels";
+import { gpuRisk } from "../../deploy/nodes/preparation";
 import type { RunningNode } from "../../deploy/nodes/runningVersions";
 import {
+  raisesEtcd,
   versionKeyOf,
   type UpgradeStep,
   type UpgradeTarget,
@@ -34,6 +38,18 @@ export const pathRefusals = (steps: readonly UpgradeStep[]): readonly string[] =
     const next = minorOf(parseVersion(from).inc("minor").version);
     const fix = minorDistance(from, to) < 0 ? from : `the newest release of ${next} first`;
     return `hybrid:cluster.${versionKeyOf(part)}: ${obstacle}, got ${formatValue(to)} for ${formatValue(from)}. Fix: set it to ${fix}`;
+  });
+
+/** Control planes whose etcd is too old for a rolling upgrade to the next minor version. */
+export const etcdRefusals = (
+  { nodes }: Settings,
+  steps: readonly UpgradeStep[],
+): readonly string[] =>
+  steps.filter(raisesEtcd).flatMap(({ node, from, to }) => {
+    const { release = "", upgradableFrom = from } = talosReleaseOf(from) ?? {};
+    const isMember = nodes.some(({ name, role }) => name === node && role === "controlplane");
+    if (!isMember || !isOlder(from, upgradableFrom)) return [];
+    return `hybrid:cluster.talosVersion: etcd needs Talos ${upgradableFrom} or newer on all control planes before its next minor version, got ${formatValue(to)} for ${formatValue(from)}. Fix: set it to ${release} first`;
   });
 
 /** Pairs of Talos and Kubernetes that a node would run during or after the upgrade, and that are not supported. */

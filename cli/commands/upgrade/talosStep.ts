@@ -47,7 +47,7 @@ function isReportedBy(object: Node, { id, version, schematic }: Boot): boolean {
 }
 
 /** Waits until the Talos API responds, from another boot than `previous`. */
-async function awaitBoot(
+export async function awaitBoot(
   context: NodeContext,
   node: DeployedNode,
   step: UpgradeStep,
@@ -80,7 +80,7 @@ function resetCommand(node: DeployedNode): string {
 }
 
 /** Talos 1.13 checks neither etcd nor pods before a reboot, so this is the only protection. */
-async function prepareReboot(context: NodeContext, { name }: DeployedNode): Promise<void> {
+export async function prepareReboot(context: NodeContext, { name }: DeployedNode): Promise<void> {
   await awaitHealthy(context, name);
   // The pods of the only node have no other place. They run until Talos stops them for the reboot.
   if (context.nodes.length > 1) await drain(context, name);
@@ -131,11 +131,19 @@ export async function upgradeTalos(
       boot.schematic === undefined ? "" : ` with the schematic ${shortSchematic(boot.schematic)}`;
     throw new Error(`it has booted ${boot.version}${image} again, and needs no rollback`);
   }
+  await returnToService(context, node, (object) => isReportedBy(object, boot));
+}
 
+/** Waits for a node that has booted, passes the gate, and uncordons it. @param isCurrent whether its Node reports that boot */
+export async function returnToService(
+  context: NodeContext,
+  node: DeployedNode,
+  isCurrent: (object: Node) => boolean,
+): Promise<void> {
   const kubeletProblems = async (): Promise<readonly string[]> => {
     const path = `/api/v1/nodes/${node.name}`;
     const object: Node = objectAt(await context.cluster.ask({ method: "GET", path }));
-    return isReportedBy(object, boot) && isReady(object) ? [] : ["it is not ready"];
+    return isCurrent(object) && isReady(object) ? [] : ["it is not ready"];
   };
   await waitForNodes(context, `the kubelet of ${node.name}`, kubeletProblems, afterRestart);
   await passGate(context, node.name, "after-change");

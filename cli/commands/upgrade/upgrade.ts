@@ -11,6 +11,7 @@ import { requireTalosctl } from "../../deploy/nodes/talosctlVersion";
 import type { Journal } from "../../deploy/nodes/upgradeJournal";
 import { type UpgradeStep, stepsTo, type UpgradeTarget } from "../../deploy/nodes/upgradeSteps";
 import { requireDumps } from "../../stack/cluster/lostDatabases";
+import { extended } from "../../stack/context";
 import { namedVersions } from "../../stack/state/clusterVersions";
 import { migrateState } from "../../stack/state/migrateState";
 import { describeTarget, earlierRunRefusals, changedSchematicRefusals } from "./earlierRun";
@@ -34,6 +35,15 @@ import {
 } from "./plan";
 import { planText } from "./planText";
 import {
+  bootRefusals,
+  rebootSteps,
+  requireNothingWaiting,
+  unknownRefusals,
+  vmSizeRefusals,
+  waitingNodes,
+} from "./reboots";
+import {
+  etcdRefusals,
   gpuRefusals,
   installerRefusals,
   pairRefusals,
@@ -95,14 +105,14 @@ async function showPreview(
 
 /** Plans, asks and upgrades. An unfinished upgrade has passed the checks of its start, and continues. */
 export async function upgrade(
-  context: NodeContext,
+  opened: NodeContext,
   journal: Journal,
   options: UpgradeOptions,
 ): Promise<void> {
-  const { directory, stack, settings, command, interruption, terminal } = context;
-  await requireTalosctl(context);
+  const { directory, stack, settings, command, interruption, terminal } = opened;
+  await requireTalosctl(opened);
   const checkStackFile = guardStackFile(directory, stack);
-  const target = namedVersions(context);
+  const target = namedVersions(opened);
   const earlier = journal.progress;
   const isNew = earlier === undefined;
   if (!isNew)
@@ -110,24 +120,35 @@ export async function upgrade(
       ...earlierRunRefusals(earlier, target, command),
       ...changedSchematicRefusals(earlier, settings, command),
     ]);
-  const running = await runningVersions(context);
-  const steps = startingWith(earlier?.step, stepsTo(target, running));
-  if (isNew && steps.length === 0 && isInState(context, target)) {
+  const running = await runningVersions(opened);
+  const firstSteps = startingWith(earlier?.step, stepsTo(target, running));
+  const waiting = await waitingNodes(opened, target, running);
+  const reboots = rebootSteps(opened, target, firstSteps, waiting);
+  const steps = [...firstSteps, ...reboots];
+  const context = extended(opened, { resizesVm: steps.some((step) => step.waiting?.restartsVm) });
+  const hasVersions = steps.some((step) => !step.waiting) || !isInState(context, target);
+  if (isNew && !hasVersions && steps.length === 0) {
+    refuseUpgrade(unknownRefusals(context, waiting));
     terminal.print(
-      `Nothing to upgrade: the stack file names ${describeTarget(target)}, and no node differs.`,
+      `Nothing to upgrade: the stack file names ${describeTarget(target)}, no node differs, and no change waits for a reboot.`,
     );
     return;
   }
 
+  const installations = steps.filter((step) => !step.waiting);
   refuseUpgrade([
     ...pathRefusals(steps),
+    ...(isNew ? etcdRefusals(settings, steps) : []),
     ...pairRefusals(target, running),
     ...patchRefusals(settings, steps),
-    ...installerRefusals(settings, steps),
+    ...installerRefusals(settings, installations),
     ...extensionRefusals(context, steps),
+    ...bootRefusals(context, steps, waiting),
     ...(await rescaleRefusals(context)),
+    ...(await vmSizeRefusals(context, steps)),
   ]);
   if (isNew) refuseUpgrade(await healthRefusals(context));
+  if (isNew) refuseUpgrade(unknownRefusals(context, waiting));
   const drains = await forecastDrains(context, steps);
   const refusals = [
     ...(isNew ? drains.flatMap((drain) => drain.refusals) : []),
@@ -137,7 +158,7 @@ export async function upgrade(
   if (refusals.length === 0 && settingsHash !== earlier?.settingsHash) {
     await showPreview(context, target, steps);
   }
-  const goal = describeTarget(target, steps);
+  const goal = hasVersions ? describeTarget(target, steps) : "the changes that wait for a reboot";
   if (!isNew) terminal.print(`The upgrade to ${goal} is unfinished, and continues.`);
   const rebootedLast = lastReboots(context, target);
   terminal.print(`\n${planText(settings, steps, drains, rebootedLast)}\n`);
@@ -147,12 +168,13 @@ export async function upgrade(
   for (const risk of gpuRisksOf(settings, [...upgraded, ...rebootedLast])) terminal.print(risk);
   await requireDumps(context, { nodes: [...upgraded, ...rebootedLast] }, "the upgrade");
 
-  if (!options.yes && !(await terminal.confirm(`Upgrade ${stack} to ${goal}?`))) {
+  const question = hasVersions ? `Upgrade ${stack} to ${goal}?` : `Reboot these nodes of ${stack}?`;
+  if (!options.yes && !(await terminal.confirm(question))) {
     throw new Error(
       `Not confirmed; nothing was changed. Without a terminal, use '${command} --yes'.`,
     );
   }
-  if (isNew) refuseUpgrade(await pullImages(context, steps));
+  if (isNew) refuseUpgrade(await pullImages(context, installations));
   if (isNew) await backUpState(context);
   interruption.throwIfAborted();
   const snapshot = earlier?.snapshot ?? (await saveEtcdSnapshot(context));
@@ -165,7 +187,7 @@ export async function upgrade(
     await execute(
       context,
       journal,
-      { target, stepCount: steps.length, rebootedLast },
+      { target, stepCount: steps.length, reboots, rebootedLast },
       checkStackFile,
     );
   } catch (error) {
@@ -179,5 +201,7 @@ export async function upgrade(
   }
   await journal.remove();
   await backUpState(context);
-  showResult(context, target, goal);
+  if (hasVersions) showResult(context, target, goal);
+  await requireNothingWaiting(context, target, running);
+  if (!hasVersions) terminal.print("No change waits for a reboot.");
 }

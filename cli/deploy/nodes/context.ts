@@ -5,6 +5,8 @@ import { extended, type StackContext } from "../../stack/context";
 export interface NodeContext extends StackContext, Administrator {
   /** The command that runs, for messages: `hybrid upgrade --stack prod`. */
   readonly command: string;
+  /** The command gives a VM another size, so a pod that lacks room does not stop it. */
+  readonly resizesVm?: boolean;
 }
 
 /** Reads the state afresh: another process may have changed it. @throws Error if the stack is not deployed */

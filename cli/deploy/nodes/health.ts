@@ -50,6 +50,9 @@ function waitsForGraphics(pod: Pod): boolean {
   return message.includes(`${deviceDomain}/graphics`);
 }
 
+const lacksRoom = (pod: Pod): boolean =>
+  /Insufficient (memory|cpu)/.test(conditionOf(pod, "PodScheduled")?.message ?? "");
+
 /** Pods that are not ready, except for those of Jobs and of tenants, and those whose driver an upgrade may install. */
 export const podProblems = (pods: readonly Pod[]): readonly string[] =>
   pods
@@ -67,10 +70,12 @@ export async function healthProblems(
   except?: string,
 ): Promise<readonly string[]> {
   const names = context.settings.nodes.map(({ name }) => name).filter((name) => name !== except);
+  const ofPods = (pods: readonly Pod[]): readonly string[] =>
+    podProblems(context.resizesVm ? pods.filter((pod) => !lacksRoom(pod)) : pods);
   const problems = await Promise.all([
     controlPlaneProblems(context, except),
     context.cluster.list("/api/v1/nodes").then((nodes) => nodeProblems(names, nodes), messageOf),
-    except === undefined ? context.cluster.list("/api/v1/pods").then(podProblems, messageOf) : [],
+    except === undefined ? context.cluster.list("/api/v1/pods").then(ofPods, messageOf) : [],
   ]);
   return [...new Set(problems.flat())];
 }

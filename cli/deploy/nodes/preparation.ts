@@ -3,7 +3,7 @@ import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../config/base/messageOf";
 import { hasGpu } from "../../../config/model/nodes/labels";
 import { topologyOf } from "../../../config/model/nodes/topology";
-import type { NodeSettings, Settings } from "../../../config/sections/settings";
+import type { Settings } from "../../../config/sections/settings";
 import type { Cluster } from "../../stack/cluster/cluster";
 import { nodeNameOf } from "../../stack/cluster/objects";
 import type { NodeContext } from "./context";
@@ -32,10 +32,6 @@ export interface PlannedStop {
 }
 
 export const gpuRisk = "its GPU may hang after a reboot, until the Proxmox host restarts";
-
-/** Whether a planned maintenance needs `--gpu` to stop this node. A recovery only names the risk. */
-export const needsGpuConsent = (node: NodeSettings): boolean =>
-  node.site === "home" && node.gpu?.allowReboot === false;
 
 export const gpuRisksOf = ({ nodes }: Settings, rebooted: readonly string[]): readonly string[] =>
   nodes

@@ -16,7 +16,7 @@ export interface UnfinishedUpgrade {
   readonly holder?: { readonly host: string; readonly pid: number } | undefined;
   /** The step that has started. */
   readonly step?: UpgradeStep | undefined;
-  /** The boot of its node during which the installation has started. */
+  /** The boot of its node during which the installation or the reboot has started. */
   readonly bootId?: string | undefined;
 }
 

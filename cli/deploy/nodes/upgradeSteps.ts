@@ -19,6 +19,8 @@ export interface UpgradeStep {
   readonly schematic?: SchematicChange | undefined;
   /** The versions of the node's later parts of Kubernetes. */
   readonly held: HeldVersions;
+  /** Set if a step of Talos installs nothing, and reboots its node for these changes. */
+  readonly waiting?: { readonly changes: readonly string[]; readonly restartsVm: boolean };
 }
 
 export const partNames: Readonly<Record<NodePart, string>> = {
@@ -35,27 +37,35 @@ export const versionKeyOf = (part: NodePart): keyof UpgradeTarget =>
 export const raisesEtcd = ({ part, from, to }: UpgradeStep): boolean =>
   part === "talos" && minorDistance(from, to) > 0;
 
-export const describeChange = ({ from, to, schematic }: UpgradeStep): string =>
-  [
-    from === to ? to : `${from} to ${to}`,
-    ...(schematic
-      ? [`schematic ${shortSchematic(schematic.from)} to ${shortSchematic(schematic.to)}`]
-      : []),
-  ].join(", ");
+export const describeChange = ({ from, to, schematic, waiting }: UpgradeStep): string =>
+  waiting
+    ? `for ${waiting.changes.join(", ")}`
+    : [
+        from === to ? to : `${from} to ${to}`,
+        ...(schematic
+          ? [`schematic ${shortSchematic(schematic.from)} to ${shortSchematic(schematic.to)}`]
+          : []),
+      ].join(", ");
+
+export const describePart = ({ part, waiting }: UpgradeStep): string =>
+  waiting ? "reboot" : partNames[part];
 
 export const describeStep = (step: UpgradeStep): string =>
-  `${step.node}: ${partNames[step.part]} ${describeChange(step)}`;
+  `${step.node}: ${describePart(step)} ${describeChange(step)}`;
 
 /** A worker tries a version first, because the quorum does not need it. A GPU may hang, so it is last. */
 const rank = ({ node }: RunningNode): number =>
   2 * Number(hasGpu(node)) + Number(node.role === "controlplane");
+
+export const inUpgradeOrder = (running: readonly RunningNode[]): readonly RunningNode[] =>
+  running.toSorted((first, second) => rank(first) - rank(second));
 
 /** The steps from the running versions to the target. Talos is first: it must support the new Kubernetes. */
 export function stepsTo(
   target: UpgradeTarget,
   running: readonly RunningNode[],
 ): readonly UpgradeStep[] {
-  const nodes = running.toSorted((first, second) => rank(first) - rank(second));
+  const nodes = inUpgradeOrder(running);
   return (["talos", ...kubernetesParts] as const).flatMap((part, index) =>
     nodes.flatMap(({ node, versions, schematic: change }) => {
       const schematic = part === "talos" ? change : undefined;

@@ -3,7 +3,6 @@ import { appsIn } from "../../../config/model/apps/resolved";
 import { stoppedAnnotation } from "../../../config/model/apps/stopped";
 import { imageVersion } from "../../../config/model/images/version";
 import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
-import { patchesOf } from "../../../config/deployed/state/nodes";
 import { diskName } from "../../../config/sections/machine";
 import { locationOf } from "../../../config/model/nodes/labels";
 import { sum } from "../../../config/base/sum";
@@ -14,7 +13,6 @@ import { sharedStorageClass } from "../../../config/sections/sharedStorage";
 import { toStrings } from "../../../config/base/values";
 import { groupBy } from "../../base/groupBy";
 import { table } from "../../base/terminal/table";
-import { needsReboot, restartsBy } from "../../../components/gate/restarts";
 import {
   type KeyEdit,
   ownersGroup,
@@ -23,6 +21,7 @@ import {
   signs,
   type Subject,
 } from "./events";
+import { rebootLines } from "./reboots";
 
 /*
  * A plan in the words of the stack file: applications, nodes and features. A placeholder can stand in the place of any
@@ -339,27 +338,13 @@ export function restartLines({ changes }: PreviewEvents): readonly string[] {
       operation === "replace" || properties.some((path) => path.startsWith("spec.template"));
     return hasPods && keepsRunning && changesPods;
   };
-  const ofNodes: readonly string[] = [
-    resourceType.server,
-    resourceType.homeVm,
-    resourceType.configurationApply,
-  ];
-  const mayRestart = ({ type, properties, before, after }: PreviewedChange): boolean => {
-    if (type === resourceType.release || type.endsWith("postgresql.cnpg.io/v1:Cluster"))
-      return true;
-    const inputs = properties.map((path) => path.replace(/[.[].*/, ""));
-    return ofNodes.includes(type) && restartsBy(type, after, inputs, before).length > 0;
-  };
+  const mayRestart = ({ type }: PreviewedChange): boolean =>
+    type === resourceType.release || type.endsWith("postgresql.cnpg.io/v1:Cluster");
   const namesOf = (some: readonly PreviewedChange[]) => bySubject(some).map(([{ name }]) => name);
   const certain = namesOf(updates.filter(restarts));
-  const nodes = namesOf(
-    updates.filter(({ before, after }) => needsReboot(patchesOf(before), patchesOf(after))),
-  );
-  const possible = namesOf(updates.filter(mayRestart)).filter(
-    (name) => ![...certain, ...nodes].includes(name),
-  );
+  const possible = namesOf(updates.filter(mayRestart)).filter((name) => !certain.includes(name));
   return [
-    ...nodes.map((name) => `${name} reboots, which stops its applications for some minutes`),
+    ...rebootLines(updates),
     certain.join(", "),
     possible.length > 0 ? `perhaps ${possible.join(", ")}` : "",
   ].filter(Boolean);

@@ -24,6 +24,7 @@ import {
   staticLines,
   wildcardLines,
 } from "./records";
+import { waitingLines } from "./reboots";
 import { supportLines } from "./support";
 import { downgradeWarnings } from "./versionChanges";
 import { withoutDecrypted } from "../../../config/problems/decrypted";
@@ -231,6 +232,7 @@ export function previewReport(
     ...section("Opens to your LAN", lanLines(preview, settings)),
     ...section("New privileges and connections", accessLines(preview)),
     ...section("Restarts", restartLines(preview)),
+    ...section("Waits for a reboot", waitingLines(preview, stack)),
     ...section("Replaced or deleted", riskLines(preview)),
     ...features
       .filter(({ title }) => isWhole || groups.has(title))

@@ -73,14 +73,12 @@ export async function finish(
     const hasRecords = await completeRecords(context, plan);
     const hasBaseBackups = await takeFirstBaseBackups(context, plan);
     const status = await progress
-      .phase("reading the cluster", async () =>
-        statusThrough((await context.administrator()).cluster, {
-          stack,
-          settings,
-          isDeployed: true,
-          isRestoring: readJournal(context) !== undefined,
-        }),
-      )
+      .phase("reading the cluster", async () => {
+        const { cluster, clients } = await context.administrator();
+        const isRestoring = readJournal(context) !== undefined;
+        const talos = { readBootState: context.readBootState, credentials: clients.talos };
+        return statusThrough(cluster, { stack, settings, isDeployed: true, isRestoring }, talos);
+      })
       .catch(messageOf);
     const snapshot = typeof status === "string" ? undefined : status.cluster;
     const resolving = await resolvingNames(settings, outputs, snapshot);

@@ -10,6 +10,7 @@ import { withModels } from "./models";
 import { readOperators, withOperators } from "./operators";
 import { withOutdatedPods } from "./outdatedPods";
 import { withQuotes } from "./quotes";
+import { askReboots, type TalosAccess, withReboots } from "./reboots";
 import type { Report } from "./report";
 import { withRestore } from "./restore";
 import { readSnapshot, type Snapshot } from "./snapshot";
@@ -20,7 +21,12 @@ export interface Status {
   readonly report: Report;
 }
 
-export async function statusThrough(api: ClusterReader, wanted: Wanted): Promise<Status> {
+/** @param talos without it, only Kubernetes is asked */
+export async function statusThrough(
+  api: ClusterReader,
+  wanted: Wanted,
+  talos?: TalosAccess,
+): Promise<Status> {
   const [cluster, lists] = await Promise.all([
     readSnapshot(api, wanted.settings),
     readOperators(api),
@@ -34,14 +40,15 @@ export async function statusThrough(api: ClusterReader, wanted: Wanted): Promise
   const externalSecrets = lists
     .filter(({ resource }) => resource === "externalsecrets.external-secrets.io")
     .flatMap(({ objects }) => objects);
-  const [own, envoys, running] = await Promise.all([
+  const [own, envoys, running, reboots] = await Promise.all([
     withModels(api, context, judge(context)).then((report) =>
       withOutdatedPods(api, context, report, externalSecrets),
     ),
     askEnvoys(api, context),
     runningBackups(api, cluster.lists),
+    askReboots(context, talos),
   ]);
-  const judged = withEnvoys(withOperators(context, own, lists), envoys);
+  const judged = withEnvoys(withOperators(context, withReboots(own, reboots), lists), envoys);
   const report = withBackups(context, withAllowances(context, judged), running);
   return { cluster, report: await withQuotes(api, withRestore(context, report)) };
 }

@@ -6,6 +6,7 @@ import type { Wanted } from "../../stack/wantedSettings";
 import type { ClusterReader } from "../pods/podReport";
 import { statusThrough } from "./clusterStatus";
 import { noQuorum } from "./components/etcd";
+import type { TalosAccess } from "./reboots";
 import { exitCodeOfReport } from "./report";
 import { statusScreen } from "./screen";
 
@@ -20,9 +21,10 @@ export async function printStatus(
   { cluster, terminal }: { readonly cluster: ClusterReader; readonly terminal: Terminal },
   wanted: Wanted,
   json: boolean,
+  talos?: TalosAccess,
 ): Promise<number> {
   const read = () =>
-    statusThrough(cluster, wanted).catch(async (error: unknown) => {
+    statusThrough(cluster, wanted, talos).catch(async (error: unknown) => {
       const isOfEtcd = mayBeOfEtcd(error) && (await cluster.lacksEtcd?.());
       throw isOfEtcd ? new UnavailableError(noQuorum.problem, noQuorum.fix) : error;
     });

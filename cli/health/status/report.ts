@@ -49,6 +49,7 @@ export type ProblemKind =
   | "dns"
   | "flux"
   | "operator"
+  | "reboot"
   | "restore";
 
 export interface Problem {
@@ -86,6 +87,7 @@ export interface Note {
     | "bucket"
     | "backup-test"
     | "role"
+    | "reboot"
     | "route"
     | "secret"
     | "allowance";

@@ -81,6 +81,20 @@ const resourceSchema = z.object({
 
 export type ClusterResource = z.infer<typeof resourceSchema>;
 
+/** `memory` is a property string, whose default key is `current`. */
+const sizeSchema = z
+  .object({
+    cores: z.coerce.number().default(1),
+    sockets: z.coerce.number().default(1),
+    memory: z.coerce.string().default("512"),
+  })
+  .transform(({ cores, sockets, memory }) => ({
+    cores: cores * sockets,
+    memoryMiB: Number(/\d+/.exec(memory)?.[0]),
+  }));
+
+type VmSize = z.infer<typeof sizeSchema>;
+
 const datastoreSchema = z.object({
   storage: z.string(),
   type: z.string().default(""),
@@ -134,7 +148,7 @@ export class Proxmox {
   /** Ctrl-C does not end a change. */
   async #send(
     path: string,
-    method: "GET" | "PUT" | "DELETE" = "GET",
+    method: "GET" | "POST" | "PUT" | "DELETE" = "GET",
   ): Promise<[URL, HttpResponse]> {
     const { endpoint, insecure, token } = await this.login();
     const url = new URL(`api2/json/${path}`, endpoint);
@@ -243,6 +257,23 @@ export class Proxmox {
     return Object.fromEntries(
       slots.map((slot) => [slot, String(options[slot]).replace(/,.*/, "")]),
     );
+  }
+
+  /** The size that a VM gets at its next start. */
+  public async nextSize({ node, vmid = 0 }: ClusterResource): Promise<VmSize> {
+    const path = `nodes/${node}/qemu/${vmid}/config`;
+    return this.#list(path, sizeSchema, `the settings of VM ${vmid}`);
+  }
+
+  /** Starts a task that shuts a VM down, and starts it with its pending settings. */
+  public async restartVm(
+    { node, vmid = 0 }: ClusterResource,
+    shutdownSeconds: number,
+  ): Promise<void> {
+    const path = `nodes/${node}/qemu/${vmid}/status/reboot?timeout=${shutdownSeconds}`;
+    const [, { status, phrase }] = await this.#send(path, "POST");
+    if (status !== 200)
+      throw new Error(`Proxmox VE does not restart VM ${vmid}: HTTP ${status} ${phrase}`);
   }
 
   /** Detaches a disk, and keeps it. */

@@ -27,6 +27,10 @@ export function hasGpu(node: NodeSettings): boolean {
   return node.site === "home" && node.gpu !== undefined;
 }
 
+/** Whether a planned maintenance needs `--gpu` to stop this node. A recovery only names the risk. */
+export const needsGpuConsent = (node: NodeSettings): boolean =>
+  node.site === "home" && node.gpu?.allowReboot === false;
+
 /** Hetzner location of a VPS. */
 export const locationOf = (node: VpsNodeSettings, sites: Settings["sites"]): string =>
   node.location ?? sites.vps.location;

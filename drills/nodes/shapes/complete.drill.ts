@@ -22,7 +22,7 @@ import { runUpgrade } from "../upgrade/command";
 import { checkEnd } from "../../harness/hybrid";
 import { surviveLosses } from "./drill";
 
-const oldTalos = "v1.13.0";
+const oldTalos = "v1.13.1";
 const sealingKey = "kube-system/sealed-secrets-key-fixed";
 
 function withTalos(text: string, version: string): string {

@@ -16,7 +16,7 @@ import { previousTalos } from "../../../config/base/versions";
 import { observe, versionsOf } from "../../grounds/cluster/observer";
 
 const oldTalos = "v1.12.11";
-const oldStack = { talosVersion: "v1.13.0", kubernetesVersion: "v1.35.4" } as const;
+const oldStack = { talosVersion: "v1.13.1", kubernetesVersion: "v1.35.4" } as const;
 /** Talos and kubelet on five nodes, two steps on three control planes, and `pulumi up`. */
 const stepCount = 17;
 const longestDelayMilliseconds = 3_000;

@@ -8,8 +8,9 @@ import { type Declaration, ownerTools } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
 import { checkEnd, fails } from "../../harness/hybrid";
 import { runReplaceNode, runUpgrade } from "./command";
+import { waitingChanges } from "./waitingChanges";
 
-const oldTalos = "v1.13.0";
+const oldTalos = "v1.13.1";
 
 function exampleWith(talosVersion: string): string {
   const file = parseDocument(readFileSync(path.join(root, "examples/Pulumi.one-vm.yaml"), "utf8"));
@@ -43,12 +44,14 @@ async function run(context: DrillContext): Promise<void> {
     const preview = await lab.pulumi(["preview", "--expect-no-changes"]);
     context.check("a preview shows no changes", preview.code === 0 || preview.output, true);
   });
+
+  await waitingChanges(context, cluster, lab.adopt(exampleWith(newestTalos)));
 }
 
 export const upgradeOneNode: Declaration = {
   name: "upgrade-one-node",
   description:
-    "a cluster of one node gets the next minor version of Talos without a drain, and refuses its replacement",
+    "a cluster of one node gets the next minor version of Talos without a drain, refuses its replacement, and reboots for a file, a flag of etcd and more memory",
   tools: [...ownerTools, "etcdctl"],
   run,
 };

@@ -314,8 +314,8 @@ describe("a cluster in which two applications on one VM ask for devices", () => 
     expect([lines(old, next), lines(next, old)]).toEqual([reboot, reboot]);
     const newer = JSON.parse(JSON.stringify(next).replaceAll(":v1.13.", ":v1.14.")) as Json;
     expect([lines(next, next), lines(old, newer)]).toEqual([
-      ["perhaps home-1"],
-      ["perhaps home-1"],
+      ["no node reboots"],
+      ["no node reboots"],
     ]);
   });
 });

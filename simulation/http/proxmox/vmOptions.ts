@@ -94,12 +94,14 @@ export function configOf(cluster: ProxmoxCluster, given: Texts): Omit<VmConfig, 
 const numeric =
   /^(acpi|balloon|ciupgrade|cores|cpuunits|numa|onboot|protection|sockets|tablet|template|vcpus)$/;
 
-/** A VM of the modelled plugin has only its addresses and disks. */
+/** A VM of the modelled plugin has only its size, its addresses and its disks. */
 export function shownOptions(cluster: ProxmoxCluster, { vmId, config }: Vm): object {
   const { addresses, options = {} } = config;
   const shown = new Map<string, number | string>(
     addresses.map((address, index) => [`ipconfig${index}`, `ip=${address}/24`]),
   );
+  if (config.options === undefined)
+    shown.set("cores", config.cores).set("memory", `${config.memoryMiB}`);
   for (const [key, value] of Object.entries(options)) {
     if (drive.test(key)) shown.set(key, propertyString(partsOf(value)));
     else shown.set(key, numeric.test(key) ? Number(value) : value);

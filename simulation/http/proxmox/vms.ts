@@ -4,7 +4,7 @@ import { proxmoxError } from "../../proxmox/home";
 import type { Vm } from "../../proxmox/objects";
 import { hasPrivilege } from "../../proxmox/permissions";
 import { resizeDisk } from "../../proxmox/vmDisks";
-import { startVm, stopVm } from "../../proxmox/vmPower";
+import { rebootVm, startVm, stopVm } from "../../proxmox/vmPower";
 import { createVm, deleteVm, updateVm } from "../../proxmox/vms";
 import { detach, disksOf } from "../../proxmox/volumes";
 import type { Routes } from "../request";
@@ -84,6 +84,7 @@ export const vmRoutes: Routes<Call> = {
   "GET nodes/*/qemu/*/status/current": ({ cluster }, host, id) => statusOf(vmAt(cluster, host, id)),
   "POST nodes/*/qemu/*/status/start": vmTask("qmstart", startVm),
   "POST nodes/*/qemu/*/status/stop": vmTask("qmstop", stopVm),
+  "POST nodes/*/qemu/*/status/reboot": vmTask("qmreboot", rebootVm),
   "DELETE nodes/*/qemu/*": vmTask("qmdestroy", (cluster, vmId, sent) => {
     deleteVm(cluster, vmId, {
       destroysUnreferencedDisks: sent["destroy-unreferenced-disks"] === "1",

@@ -105,7 +105,7 @@ it("shows the values and the note in place of the kind of resource", () => {
     "  ~  home-0",
     "       cores: 4 → 6",
     "       memoryMiB: 12288 → 16384",
-    "         Applies when you restart the VM in Proxmox (docs/operate/operations.md#change-a-node).",
+    "         Applies when `hybrid upgrade` restarts the VM.",
     "  ~  hybrid:hubble",
     "       not set → {}",
   ]);

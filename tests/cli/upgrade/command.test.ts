@@ -1,3 +1,4 @@
+import { newestTalos, previousTalos } from "../../../config/base/versions";
 import { prodNodes } from "../../support/settings";
 import { closeFakeNodes, controlPlane, FakeNodes, worker } from "../maintenance/fakeNodes";
 
@@ -26,6 +27,18 @@ describe("hybrid upgrade", () => {
     const { output } = await fake.hybrid("upgrade --gpu", { input: "no\n" });
     expect(output).toMatch(/gpu: its GPU may hang.*Upgrade main to/s);
     expect(fake.actions).toEqual([]);
+  });
+
+  it.each([
+    ["v1.13.0", true],
+    ["v1.13.1", false],
+  ])("with a control plane on %s, refuses Talos 1.14 for etcd: %s", async (version, isRefused) => {
+    const fake = await FakeNodes.start({ cluster: { talosVersion: newestTalos } });
+    const machine = fake.machine(controlPlane.name);
+    machine.running = { ...machine.running, version };
+    fake.report(controlPlane.name);
+    const { stderr } = await fake.hybrid("upgrade", { input: "no\n" });
+    expect(stderr).toContain(isRefused ? `Fix: set it to ${previousTalos} first` : "Not confirmed");
   });
 
   it("changes nothing without a yes", async () => {
