@@ -38,7 +38,7 @@ function outcomeOf(change: PreviewedChange): Outcome | undefined {
 }
 
 const byNode = (changes: readonly PreviewedChange[]) =>
-  [...groupBy(changes, ({ subject }) => subject.name)].toSorted(([left], [right]) =>
+  [...groupBy(changes, ({ name }) => name)].toSorted(([left], [right]) =>
     left.localeCompare(right),
   );
 

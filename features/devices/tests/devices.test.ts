@@ -304,6 +304,7 @@ describe("a cluster in which two applications on one VM ask for devices", () => 
         operation: "update",
         properties: ["configPatches[1]"],
         subject,
+        name: subject.name,
         before: from,
         after: to,
       };

@@ -5,7 +5,7 @@ import { projectDirectory } from "../../../config/base/root";
 import { locationInputs } from "../../read/contents/sources";
 import { releaseOf } from "../../read/releases";
 import { releaseRule } from "../../engine/releaseRule";
-import { collectUnknowns, known } from "../../engine/unknown";
+import { collectUnknowns } from "../../engine/unknown";
 import { formatJson, textOrEmpty } from "../../../config/base/values";
 
 /** A folder, an archive or the URL of an archive is one chart. The provider ignores the version there. */
@@ -36,7 +36,7 @@ export const chartsArePinned = releaseRule(
     const { subject } = release;
     collectUnknowns([
       () => {
-        if (known(() => hasNoChoice(resource.props))?.value === true) return;
+        if (hasNoChoice(resource.props)) return;
         // On a running cluster, the provider has replaced a range by the version that it selects.
         const version = requestedVersion(
           release.version,

@@ -8,7 +8,7 @@ const update = (type: string, properties: readonly string[], before: object, aft
   ({
     type,
     operation: "update",
-    subject: { name: "n" },
+    name: "n",
     properties,
     before,
     after,

@@ -290,16 +290,16 @@ describe("the report of a preview", () => {
 });
 
 it.each([
-  ["NetworkRuleConfig", false],
-  ["OtherConfig", true],
-])("with a new %s in a machine config, warns of a restart: %s", (kind, warns) => {
+  ["kind: NetworkRuleConfig", /Restarts\n +no node reboots/],
+  ["machine: { env: { A: b } }", /Waits for a reboot\n +cp-0: the variable A\n.*hybrid upgrade/],
+])("says what the new patch '%s' does to its node", (patch, text) => {
   const type = `${nodeType}$talos:machine/configurationApply:ConfigurationApply`;
   const change = step("update", type, "cp-0", {
     old: { inputs: { configPatches: ["machine: {}"] } },
-    new: { inputs: { configPatches: [`kind: ${kind}`, "machine: {}"] } },
+    new: { inputs: { configPatches: [patch, "machine: {}"] } },
     detailedDiff: { "configPatches[0]": {} },
   });
-  expect(reportOf(change).includes("perhaps")).toBe(warns);
+  expect(reportOf(change)).toMatch(text);
 });
 
 it("prints the failure impact of the discovery service", () => {

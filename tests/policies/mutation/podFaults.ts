@@ -14,6 +14,8 @@ import { deployment, release } from "./additions";
 
 const releases = ofType("Release");
 /** This chart sets memory limits by itself. */
+const fromRepository: Where = (subject) =>
+  releases(subject) && !ofChart("gateway-api-crds")(subject);
 const unlimited: Where = (subject) => releases(subject) && !ofChart("powerdns-operator")(subject);
 const podSpec = ["spec", "template", "spec"] as const;
 const deployments = ofType("Deployment");
@@ -33,7 +35,7 @@ export const podFaults: Readonly<Record<string, Mutation>> = {
   }),
   "charts-are-pinned": all(
     ...["latest", "1.x", "^1.2.3", "", absent].map((version) =>
-      property(releases, ["version"], version),
+      property(fromRepository, ["version"], version),
     ),
     property(releases, ["devel"], true),
   ),
