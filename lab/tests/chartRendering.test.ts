@@ -171,6 +171,15 @@ describe("an error quotes no credential", () => {
     expect(doubts.join()).not.toContain("quiet");
   });
 
+  it.each(["toJson", "toYaml", "toString"])("in the spelling of %s", async (print) => {
+    const passwords = ["quiet<&>", "*it's quiet", "quiet-1\nquiet-2", 73_914_628];
+    const values = { passwords, host: "db.example.org" };
+    const { doubts } = await inRelease(`{{ fail (${print} .Values) }}`, { values });
+
+    expect(doubts.join()).toContain("db.example.org");
+    expect(doubts.join()).not.toMatch(/quiet|3914628/);
+  });
+
   const secret = "apiVersion: v1\nkind: Secret\nstringData: { a: quiet }\n";
   const named = `${secret}metadata: { name: a }\n`;
   const generator = (fields: string): string => `secretGenerator: [{ name: a, ${fields} }]`;

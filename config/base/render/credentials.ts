@@ -19,7 +19,8 @@ const credentialKey = /pass|pwd|token|secret|credential|key$|^(auth|dsn)$/i;
 
 /** The texts below a key such as `password`, which a program need not have marked as secret. */
 export function credentialsIn(values: unknown, isBelowKey = false): readonly string[] {
-  if (typeof values === "string") return isBelowKey ? [values] : [];
+  if (typeof values === "string" || typeof values === "number")
+    return isBelowKey ? [String(values)] : [];
   if (typeof values !== "object" || values === null) return [];
   // Such as an item of `env`.
   const name: unknown = Reflect.get(values, "name");
@@ -36,4 +37,20 @@ export function credentialsInText(text: string): readonly string[] {
   } catch {
     return text.split(/[\s"'*&]+/);
   }
+}
+
+/** A credential as templates print it: plain, in JSON, in YAML, in Base64, or as a number with an exponent. */
+export function spellingsOf(credential: string): readonly string[] {
+  const json = JSON.stringify(credential).slice(1, -1);
+  const exponential = /^\d+$/.test(credential) ? [Number(credential).toExponential()] : [];
+  return [
+    credential,
+    json,
+    json.replaceAll("<", "\\u003c").replaceAll(">", "\\u003e").replaceAll("&", "\\u0026"),
+    credential.replaceAll("'", "''"),
+    // YAML indents each line.
+    ...credential.split("\n").map((line) => line.trim()),
+    Buffer.from(credential).toString("base64"),
+    ...exponential.map((number) => number.replace(/\+(\d)$/, "+0$1")),
+  ];
 }

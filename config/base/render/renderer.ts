@@ -1,6 +1,7 @@
 import path from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { run } from "../processes";
+import { spellingsOf } from "./credentials";
 import { RenderError, RenderFailure } from "./errors";
 import { limits, mebibyte } from "./limits";
 
@@ -35,14 +36,8 @@ function isolatedEnvironment(scratch: string): NodeJS.ProcessEnv {
 /** Without the values, and in one line. */
 function reasonIn(stderr: string, hidden: readonly string[]): string {
   let error = stripVTControlCharacters(stderr.split(/^error: /im).at(-1) ?? "");
-  for (const value of hidden.toSorted((first, second) => second.length - first.length)) {
-    const forms = [
-      value,
-      JSON.stringify(value).slice(1, -1),
-      Buffer.from(value).toString("base64"),
-    ];
-    for (const form of forms) error = error.replaceAll(form, "[secret]");
-  }
+  for (const text of hidden.toSorted((first, second) => second.length - first.length))
+    error = error.replaceAll(text, "[secret]");
   const lines = error.split("\n").filter((line) => line !== "" && !line.startsWith("Use --debug"));
   return lines
     .join(" ")
@@ -58,7 +53,7 @@ interface Invocation {
 }
 
 /** A shorter value would also match inside of the error's own words. */
-const shortestCredential = 4;
+const isLongEnough = ({ length }: string): boolean => length >= 4;
 
 /**
  * @returns the standard output
@@ -98,6 +93,9 @@ export async function runRenderer(
     const problem = `${program} was ended by the signal ${code - 128}`;
     throw new RenderFailure(problem, "free some memory, and repeat the preview");
   }
-  const hidden = (credentials?.() ?? []).filter(({ length }) => length >= shortestCredential);
+  const hidden = (credentials?.() ?? [])
+    .filter(isLongEnough)
+    .flatMap(spellingsOf)
+    .filter(isLongEnough);
   throw new RenderError(reasonIn(stderr, hidden) || `exit code ${code}`);
 }
