@@ -234,7 +234,13 @@ export async function liftLimits(context: Context, created: readonly string[]): 
     const raised = lifted.filter(
       ([key, limit]) => (parseQuantity(quota.spec?.hard?.[key]) ?? 0) < (parseQuantity(limit) ?? 0),
     );
-    results.push(await raise(cluster, namespace, quota, Object.fromEntries(raised)));
+    try {
+      results.push(await raise(cluster, namespace, quota, Object.fromEntries(raised)));
+    } catch (error) {
+      // A namespace that has been deleted since the listing takes no quota.
+      const current = await cluster.find(`/api/v1/namespaces/${name}`);
+      if (current !== undefined && !isDeleted(current)) throw error;
+    }
   }
   await awaitLimits(context, namespaces.map(nameOf));
   return results.includes(true);

@@ -11,7 +11,7 @@ import { type LostClaim, type Recovery, RestoreRecord } from "../../../cli/backu
 import type { ProgramObject } from "../../../cli/backups/loss/store";
 import { createClaim } from "../../../cli/backups/recovery/claims";
 import { holdBack } from "../../../cli/backups/recovery/hold";
-import { hasMadeRoom, makeRoom, releaseRoom } from "../../../cli/backups/recovery/room";
+import { hasMadeRoom, liftLimits, makeRoom, releaseRoom } from "../../../cli/backups/recovery/room";
 import { Progress } from "../../../cli/base/terminal/progress";
 import { type Deployer, programObject } from "../../../cli/commands/restore/data/deployer";
 import { restoreData } from "../../../cli/commands/restore/data/run";
@@ -480,6 +480,15 @@ describeWithControlPlane("the commands in a cluster with allowances", () => {
       );
       expect(answers).toEqual([expect.stringContaining(expected)]);
       await expectStated("platform");
+    });
+
+    it("lifts the limits while a namespace is deleted", async () => {
+      await send(namespaceNamed("vanishing"));
+      const cluster = context.cluster.guardedBy(async () => {
+        await context.cluster.remove("/api/v1/namespaces/vanishing");
+      });
+      expect(await liftLimits(extended(context, { cluster }), [])).toBe(true);
+      await releaseRoom(context);
     });
 
     it("makes the same room in two runs at once", async () => {
