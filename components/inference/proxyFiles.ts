@@ -4,6 +4,7 @@ import { metricsPort, modelServerPort, oauth2Port, proxyPort } from "./names";
 import { caddyConfiguration } from "./proxy/caddy";
 import { keyScript } from "./proxy/keyScript";
 import { nginxConfiguration } from "./proxy/nginx";
+import { promptScript } from "./proxy/promptScript";
 import { sessionScript } from "./proxy/sessionCookie";
 import type { ProxyEnvironment } from "./proxy/settings";
 
@@ -40,6 +41,7 @@ export function proxyFileTexts(proxy: Proxy, login?: CoreLogin): Readonly<Record
           script: fileNames.script,
         }),
         [fileNames.script]: keyScript(directories.keys),
+        [promptScript.name]: promptScript.text(),
       };
     case "caddy":
       return {
@@ -59,6 +61,7 @@ export function proxyFileTexts(proxy: Proxy, login?: CoreLogin): Readonly<Record
           socket: `${directories.state}/models.sock`,
         }),
         [sessionScript.name]: sessionScript.text,
+        [promptScript.name]: promptScript.text(),
       };
     }
   }

@@ -143,7 +143,9 @@ export const inferenceSchema = z.strictObject({
     .min(512)
     .max(1_048_576)
     .default(8_192)
-    .describe("Context length of a request. Further tokens are dropped."),
+    .describe(
+      "Context length of a request. A longer message is refused, and a longer chat loses its oldest messages.",
+    ),
   parallelRequests: z.int().min(1).max(64).default(2).describe("Parallel requests of one model."),
   modelsAtOnce: z
     .int()

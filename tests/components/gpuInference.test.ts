@@ -181,7 +181,7 @@ describe("GpuInference", () => {
   it("creates no Secret, and only the files of nginx", () => {
     expect(ofKind("Secret")).toEqual([]);
     const files = valueAt(only("ConfigMap"), "data") as Record<string, string>;
-    expect(Object.keys(files).toSorted()).toEqual(["keys.js", "nginx.conf"]);
+    expect(Object.keys(files).toSorted()).toEqual(["keys.js", "nginx.conf", "prompts.js"]);
   });
 
   it("stores models on a protected Proxmox volume", () => {
@@ -240,7 +240,7 @@ describe("GpuInference", () => {
     ]);
     recorded = await recordInference({ proxy: oidc });
     expect(summary()).toEqual([
-      ["nginx.conf", "sessions.js"],
+      ["nginx.conf", "prompts.js", "sessions.js"],
       ["ollama", "proxy", "oauth2-proxy"],
       ["inference-oauth2"],
     ]);

@@ -83,6 +83,14 @@ export const proxyErrors: readonly ProxyError[] = [
   },
 ];
 
+export const promptTooLong: ProxyError = {
+  status: 400,
+  type: invalidRequest,
+  code: "context_length_exceeded",
+  message:
+    "A message or an input is longer than the context length of the model. Fix: shorten or remove it, or raise hybrid:inference.contextTokens if the model supports a longer context.",
+};
+
 /** The response body in the format of the OpenAI API. */
 export const errorBody = ({ message, type, code }: ProxyError): string =>
   JSON.stringify({ error: { message, type, param: null, code } });

@@ -2,6 +2,7 @@ import { reportMount } from "../names";
 import { type Authentication, clientIdVariable, sessionServers } from "./nginxAuthentication";
 import { block, directive, type Directive, nginxText } from "./nginxDocument";
 import { modelsServer, originVariables } from "./nginxServer";
+import { importPromptScript } from "./promptScript";
 import type { ClientLimits, ProxyEnvironment, ProxySettings } from "./settings";
 
 export interface NginxSettings extends ProxySettings {
@@ -102,6 +103,7 @@ export function nginxConfiguration(
       [
         ...temporaryFiles(environment),
         ...clientIdVariable(authentication),
+        importPromptScript,
         ...originMaps(origins),
         directive("log_format", "json", "escape=json", JSON.stringify(accessLog)),
         directive("access_log", "/dev/stdout", "json"),

@@ -1,6 +1,7 @@
 import { errorBody, type ProxyError, proxyErrors } from "./errors";
 import { clientIdPattern, keyDirectories } from "./keyScript";
 import { block, directive, type Directive } from "./nginxDocument";
+import { checkPrompt, promptLocations } from "./promptScript";
 import { healthPaths, type Route, routes } from "./routes";
 import type { ClientLimits } from "./settings";
 
@@ -99,7 +100,8 @@ export const preflight = (
  * server cannot interpret the path differently.
  */
 function location(route: Route, { limits, origins }: ServerSettings): Directive {
-  const { path, rest, methods, role, isUpload } = route;
+  const { path, rest, methods, role, isUpload, cutsPrompts } = route;
+  const target = `http://model_server${path}${rest === undefined ? "" : "$rest"}`;
   const head: readonly string[] =
     rest === undefined ? ["=", path] : ["~", `^${path}(?<rest>${rest})$`];
   return block(
@@ -115,7 +117,7 @@ function location(route: Route, { limits, origins }: ServerSettings): Directive 
       ...(isUpload
         ? [directive("client_max_body_size", "0"), directive("proxy_request_buffering", "off")]
         : []),
-      directive("proxy_pass", `http://model_server${path}${rest === undefined ? "" : "$rest"}`),
+      ...(cutsPrompts ? checkPrompt : [directive("proxy_pass", target)]),
     ],
   );
 }
@@ -139,6 +141,7 @@ export const modelsServer = (settings: ServerSettings): Directive =>
       directive("set", "$args", ""),
       ...modelServerCorsHeaders.map((name) => directive("proxy_hide_header", name)),
       ...routes.map((route) => location(route, settings)),
+      ...promptLocations(corsHeaders(settings.origins)),
       block(
         ["location", "=", healthPaths.alive],
         [

@@ -10,29 +10,32 @@ export interface Route {
   readonly role: Role;
   /** The request has no size limit, and the proxy forwards it without buffering. */
   readonly isUpload?: true;
+  /** Ollama would cut a prompt that is too long, and answer with 200. */
+  readonly cutsPrompts?: true;
 }
 
 const post = (path: string): Route => ({ path, methods: ["POST"], role: "client" });
+const prompt = (path: string): Route => ({ ...post(path), cutsPrompts: true });
 const get = (path: string): Route => ({ path, methods: ["GET", "HEAD"], role: "client" });
 const adminPost = (path: string): Route => ({ path, methods: ["POST"], role: "admin" });
 
 /** All paths that the proxy forwards. Only administrators can download, upload and delete models. */
 export const routes: readonly Route[] = [
   // OpenAI API.
-  post("/v1/chat/completions"),
-  post("/v1/responses"),
-  post("/v1/completions"),
-  post("/v1/embeddings"),
+  prompt("/v1/chat/completions"),
+  prompt("/v1/responses"),
+  prompt("/v1/completions"),
+  prompt("/v1/embeddings"),
   post("/v1/audio/transcriptions"),
   get("/v1/models"),
   { ...get("/v1/models/"), rest: "[A-Za-z0-9][A-Za-z0-9._:/-]*" },
   // Anthropic API.
-  post("/v1/messages"),
+  prompt("/v1/messages"),
   // Ollama API. The Ollama CLI first sends `HEAD /`.
   get("/"),
-  post("/api/chat"),
-  post("/api/generate"),
-  post("/api/embed"),
+  prompt("/api/chat"),
+  prompt("/api/generate"),
+  prompt("/api/embed"),
   post("/api/embeddings"),
   post("/api/show"),
   get("/api/tags"),

@@ -26,9 +26,10 @@ import {
   question,
   sectionsWith,
 } from "../ready-made/modelServer";
+import { prompts } from "./prompts";
 import { blobHost, registryHost, registryOf } from "./registry";
 
-/* `node start.js drills/apps/models/main.ts [--logs <directory>]`. Exit code 0: passed; 1: failed; 3: a prerequisite is missing. */
+/* `node start.js drills/apps/models/main.ts [--only <name>] [--logs <directory>]`. Exit code 0: passed; 1: failed; 3: a prerequisite is missing. */
 
 const project = "/run/models-project";
 const hostnames = [registryHost, blobHost];
@@ -142,5 +143,8 @@ async function run(context: Context): Promise<void> {
 }
 
 runOnRealNode(__filename, { stack: "drill", images: modelServerImages, hostnames }, (stage) =>
-  runDrills(stage, [{ name: "models", description: "each model arrives, or is named", run }]),
+  runDrills(stage, [
+    { name: "models", description: "each model arrives, or is named", run },
+    prompts,
+  ]),
 );

@@ -1,6 +1,7 @@
 import type { Needs } from "../../grounds/daemons/prerequisites";
 import type { Drill } from "../../harness/drill";
 import { limits, openAi, origins } from "./clients";
+import { prompts } from "./prompts";
 import { caddy, nginx, type Proxy } from "./proxies";
 import type { ProxyDrill } from "./proxyDrill";
 import { requests, rotation } from "./requests";
@@ -26,6 +27,6 @@ const withProxy = (proxy: Proxy, { options = {}, ...drill }: ProxyDrill): Drill<
 });
 
 export const drills: readonly Drill<ProxyStage>[] = [
-  ...[...common, limits, sessions].map((drill) => withProxy(nginx, drill)),
+  ...[...common, limits, prompts, sessions].map((drill) => withProxy(nginx, drill)),
   ...common.map((drill) => withProxy(caddy, drill)),
 ];

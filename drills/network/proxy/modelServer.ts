@@ -8,6 +8,7 @@ export interface Received {
   readonly method: string;
   readonly url: string;
   readonly headers: IncomingMessage["headers"];
+  readonly body: string;
   /** Whether the client disconnected before the answer was complete. */
   isAbandoned: boolean;
 }
@@ -34,6 +35,8 @@ export class ModelServer {
   public readonly received: Received[] = [];
   /** The words of a streamed answer. A scenario replaces them to control their timing. */
   public words: () => AsyncIterable<string> = twoWords;
+  /** If set, it answers `/api/chat`, with which the proxy asks whether a prompt fits. */
+  public replyToProbe: ((body: string) => { status: number; body: string }) | undefined;
   #server: Server | undefined;
 
   public async start(): Promise<void> {
@@ -53,10 +56,12 @@ export class ModelServer {
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { method = "", url = "", headers } = request;
     let body = "";
-    for await (const part of request.setEncoding("latin1")) body += part as string;
-    const received = { method, url, headers, isAbandoned: false };
+    for await (const part of request.setEncoding("utf8")) body += part as string;
+    const received = { method, url, headers, body, isAbandoned: false };
     this.received.push(received);
     response.on("close", () => (received.isAbandoned = !response.writableFinished));
+    const reply = url === "/api/chat" ? this.replyToProbe?.(body) : undefined;
+    if (reply !== undefined) return void response.writeHead(reply.status).end(reply.body);
     // Ollama allows some origins by itself.
     response.setHeader("Access-Control-Allow-Origin", "*");
     if (!body.includes('"stream":true')) {

@@ -1,6 +1,7 @@
 import { caddyConfiguration } from "../../../components/inference/proxy/caddy";
 import { keyScript } from "../../../components/inference/proxy/keyScript";
 import { nginxConfiguration } from "../../../components/inference/proxy/nginx";
+import { promptScript } from "../../../components/inference/proxy/promptScript";
 import { sessionScript } from "../../../components/inference/proxy/sessionCookie";
 import type { ClientLimits } from "../../../components/inference/proxy/settings";
 import { host, ports } from "./client";
@@ -50,6 +51,7 @@ export const nginx: Proxy = {
   files: (at, options) => ({
     "keys.js": keyScript(at.keys),
     [sessionScript.name]: sessionScript.text,
+    [promptScript.name]: promptScript.text(),
     "nginx.conf": nginxConfiguration(
       {
         ...common(options),

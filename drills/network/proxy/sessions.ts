@@ -53,6 +53,11 @@ const cases: readonly (readonly [name: string, call: Call, expected: string])[] 
   ["user, another spelling of the path", pull(alice, "//api/%70ull"), "403"],
   ["user with headers that name a group", pull({ ...alice, ...spoofed }), "403"],
   ["member of the administrators' group", pull(olga), "200 POST /api/pull"],
+  [
+    "user, a prompt that is checked",
+    { ...pull(alice, "/api/generate"), body: JSON.stringify({ prompt: "word ".repeat(100) }) },
+    "200 POST /api/chat POST /api/chat POST /api/generate",
+  ],
   ["user, unknown path", { path: "/v2", headers: alice }, "404"],
   ["health", { path: "/readyz" }, "200 GET /"],
   ["login page", { path: "/oauth2/sign_in" }, "200"],
