@@ -128,8 +128,8 @@ export function clusterObject(cluster: Cluster, own: Postgres): PlannedObject {
     spec: {
       instances,
       imageName: cluster.image,
-      // The budget of a single instance would block every drain.
-      enablePDB: isReplicated,
+      // The operator's budget would block the drain of the primary's node. drains.ts has ours.
+      enablePDB: false,
       // A switchover by the operator can lose acknowledged writes.
       primaryUpdateMethod: "restart",
       // Connection pools never disconnect, and no new connection is accepted meanwhile.

@@ -30,6 +30,7 @@ import {
   passwordSecret,
   sharedCluster,
 } from "./databases";
+import { drainObjects } from "./drains";
 import { databaseSecret } from "./requests";
 import { monitoringOf } from "./monitoring";
 import { fullDiskRunbook } from "./reserve";
@@ -200,7 +201,10 @@ export function planPostgres(
     namespaces,
     namespaceLabels: Object.fromEntries(namespaces.map((name) => [name, restricted])),
     secrets: backup ? [bucketSecret] : [],
-    prerequisites: clusters.map((cluster) => networkPolicy(cluster)),
+    prerequisites: clusters.flatMap((cluster) => [
+      networkPolicy(cluster),
+      ...drainObjects(cluster),
+    ]),
     releases: [
       release(cloudNativePg, core, { image: { tag: operatorVersion } }),
       ...(backup ? [release(barmanCloud, core, withoutLeader)] : []),

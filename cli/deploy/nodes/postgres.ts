@@ -23,7 +23,8 @@ import { kubectl } from "./programs";
 /*
  * CloudNativePG selects the target of a switchover while the primary still accepts writes. A commit that only
  * another standby has confirmed can then be lost. A cordon is enough to start such a switchover, but only to a
- * standby whose node has none. A failover loses no commit.
+ * standby whose node has none. A failover loses no commit. Admission refuses that switchover for the shared cluster, but
+ * not for an owner's own, and a restored etcd can lack the policy.
  */
 
 const roleLabel = "cnpg.io/instanceRole";

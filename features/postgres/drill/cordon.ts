@@ -2,22 +2,14 @@ import { mkdirSync } from "node:fs";
 import path from "node:path";
 import { settleSites } from "../../../cli/commands/recover/attachments";
 import type { NodeContext } from "../../../cli/deploy/nodes/context";
-import { prepareNodes } from "../../../cli/deploy/nodes/preparation";
 import { isCordoned, nameOf } from "../../../cli/stack/cluster/objects";
 import { extended } from "../../../cli/stack/context";
 import { csiDrivers } from "../../../cli/stack/vendors/attachedDisks";
 import { run as runProgram, type RunResult } from "../../../config/base/processes";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { seconds } from "../../../drills/grounds/daemons/command";
-import { renderProgram } from "../../../drills/grounds/program";
 import { nodesDirectory } from "../../../drills/grounds/realNode/node";
-import { becomesReady, type Context } from "../../../drills/grounds/realNode/pods/podDrill";
-import {
-  areApplied,
-  becomesHealthy,
-  install,
-  sectionsWith,
-} from "../../../drills/grounds/realNode/postgres/deployment";
+import type { Context } from "../../../drills/grounds/realNode/pods/podDrill";
 import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
 import type { Drill } from "../../../drills/harness/drill";
 import { csiDriver } from "../../../simulation/csiDrivers";
@@ -28,13 +20,21 @@ import { serveVendors } from "../../../simulation/http/serveVendors";
 import { Store } from "../../../simulation/store";
 import { hetznerAt } from "../../../tests/support/runHybrid";
 import { cloudNativePg } from "../chart";
-import { primaryNode, stackOf, stallStandby, withRole } from "./instances";
-import { nothingIsLost, startWriter, stopWriter, writesContinue } from "./writer";
+import {
+  deployUnlessPresent,
+  homeNode,
+  primaryNode,
+  stackOf,
+  stallStandby,
+  startOnVps,
+  withRole,
+} from "./instances";
+import { whileWriting, writesContinue } from "./writer";
 
 /* The cluster, the operator and PostgreSQL are real. Hetzner is simulated, and the drill answers for Talos. */
 
-const [server, standbyAtHome] = ["vps-0", "home-1"];
-const allNodes = [standbyAtHome, server, "vps-1"];
+const server = "vps-0";
+const allNodes = [homeNode, server, "vps-1"];
 const [volume, token] = ["pvc-shop", "drill"];
 /** How long the unmount takes. The operator reacts to a cordon within seconds. */
 const unmountSeconds = 30;
@@ -119,20 +119,10 @@ async function recoverAttachments(context: Context): Promise<DuringCordon | unde
   }
 }
 
-/** Each step starts with three ready instances and a client that writes, and must lose nothing. */
-async function whileWriting(context: Context, work: () => Promise<void>): Promise<void> {
-  await startWriter(context);
-  await work();
-  await writesContinue(context);
-  await becomesHealthy(context, "postgres", 3);
-  await nothingIsLost(context);
-  await stopWriter(context);
-}
-
 async function healthy(context: Context): Promise<void> {
   context.check("during the cordon", await recoverAttachments(context), {
     cordoned: [server, "vps-1"],
-    primary: standbyAtHome,
+    primary: homeNode,
   });
   context.check(
     "the primary is back on a VPS",
@@ -143,7 +133,7 @@ async function healthy(context: Context): Promise<void> {
 
 async function standbyBehind(context: Context): Promise<void> {
   const primary = await primaryNode(context);
-  const standby = (await withRole(context, "replica")).find(({ node }) => node === standbyAtHome);
+  const standby = (await withRole(context, "replica")).find(({ node }) => node === homeNode);
   const resume = await stallStandby(context, standby?.pod ?? "");
   await writesContinue(context);
   const during = await recoverAttachments(context);
@@ -173,20 +163,6 @@ async function withoutOperator(context: Context): Promise<void> {
   context.check("during the cordon", during, { cordoned: allNodes, primary });
   await stage.kubectl("scale", "deployment", ...operator, `--replicas=${count}`);
   await stage.kubectl("rollout", "status", "deployment", ...operator, "--timeout=300s");
-}
-
-async function deployUnlessPresent(context: Context): Promise<void> {
-  if ((await withRole(context, "primary")).length > 0) return;
-  await install(context, await renderProgram(sectionsWith({})));
-  await becomesHealthy(context, "postgres", 3);
-  await areApplied(context);
-  await becomesReady(context, "wiki");
-}
-
-/** An earlier failover can have elected the instance at home. */
-async function startOnVps(context: Context): Promise<void> {
-  await prepareNodes(stackOf(context), [standbyAtHome], "maintenance");
-  await becomesHealthy(context, "postgres", 3);
 }
 
 const steps = {

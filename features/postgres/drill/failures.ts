@@ -44,7 +44,7 @@ async function killPrimary(context: Context): Promise<void> {
   await nothingIsLost(context);
 }
 
-/** As the manual advises before a drain by hand. */
+/** As the manual advises before a reboot without a drain. */
 async function deletePrimary(context: Context): Promise<void> {
   const [{ pod, node } = { pod: "", node: "" }] = await withRole(context, "primary");
   await context.stage.kubectl("delete", "-n", namespace, `pod/${pod}`);

@@ -1,12 +1,24 @@
 import type { NodeContext } from "../../../cli/deploy/nodes/context";
+import { prepareNodes } from "../../../cli/deploy/nodes/preparation";
 import { extended } from "../../../cli/stack/context";
 import { textAt } from "../../../config/base/json";
-import { settingsOf } from "../../../drills/grounds/program";
+import { renderProgram, settingsOf } from "../../../drills/grounds/program";
 import { nodesDirectory } from "../../../drills/grounds/realNode/node";
-import { type Context, shellOf } from "../../../drills/grounds/realNode/pods/podDrill";
-import { sectionsWith } from "../../../drills/grounds/realNode/postgres/deployment";
+import {
+  becomesReady,
+  type Context,
+  shellOf,
+} from "../../../drills/grounds/realNode/pods/podDrill";
+import {
+  areApplied,
+  becomesHealthy,
+  install,
+  sectionsWith,
+} from "../../../drills/grounds/realNode/postgres/deployment";
 import { contextOfKubeconfig } from "../../../drills/harness/commandContext";
 import { namespace } from "../databases";
+
+export const homeNode = "home-1";
 
 /** The pods of the shared cluster with a role, and their nodes. */
 export async function withRole({ stage }: Context, role: "primary" | "replica") {
@@ -38,4 +50,18 @@ export async function stallStandby(context: Context, pod: string): Promise<() =>
     "",
   );
   return () => inStandby(`kill -CONT ${receiver}`);
+}
+
+export async function deployUnlessPresent(context: Context): Promise<void> {
+  if ((await withRole(context, "primary")).length > 0) return;
+  await install(context, await renderProgram(sectionsWith({})));
+  await becomesHealthy(context, "postgres", 3);
+  await areApplied(context);
+  await becomesReady(context, "wiki");
+}
+
+/** An earlier failover can have elected the instance at home. */
+export async function startOnVps(context: Context): Promise<void> {
+  await prepareNodes(stackOf(context), [homeNode], "maintenance");
+  await becomesHealthy(context, "postgres", 3);
 }

@@ -2,6 +2,7 @@ import { options as runOptions, runDrills } from "../../../drills/grounds/daemon
 import { runOnRealNode } from "../../../drills/grounds/realNode/run";
 import { cordon } from "./cordon";
 import { databases } from "./databases";
+import { plainDrain } from "./drain";
 import { options } from "../../../drills/grounds/realNode/postgres/deployment";
 import { failures } from "./failures";
 import { recorded, recordTo } from "./recorded";
@@ -10,7 +11,7 @@ import { upgrade } from "./upgrade";
 
 /*
  * `node start.js features/postgres/drill/main.ts [--logs <directory>] [--record <directory>]`. Each part needs those
- * before it, except for `--only cordon` and `--only recorded`.
+ * before it, except for `--only drain`, `--only cordon` and `--only recorded`.
  * Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
  */
 
@@ -20,7 +21,7 @@ process.env["KUBECACHEDIR"] = "/run/kubectl";
 const { record } = runOptions;
 const drills =
   record === undefined
-    ? [databases, upgrade, failures, cordon, restores, recorded]
+    ? [databases, upgrade, failures, plainDrain, cordon, restores, recorded]
     : [recordTo(record)];
 
 runOnRealNode(__filename, options, (stage) => runDrills(stage, drills));

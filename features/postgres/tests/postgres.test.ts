@@ -160,6 +160,26 @@ describe("the clusters", () => {
     expect([three, one].map((cluster) => cluster && isKept(cluster))).toEqual([true, true]);
   });
 
+  it("lets a drain evict one of three instances, also the primary, and refuses the operator's switchover", () => {
+    const forDrains = (settings: Parameters<typeof planOf>[0]) =>
+      planOf(settings).prerequisites?.filter(({ kind }) => kind !== "NetworkPolicy");
+    const three = settingsWith("postgres");
+    expect(objectsOf(three, "Cluster")).toMatchObject([{ spec: { enablePDB: false } }]);
+    expect(forDrains(three)).toMatchObject([
+      {
+        kind: "ValidatingAdmissionPolicy",
+        spec: {
+          failurePolicy: "Ignore",
+          matchConstraints: { resourceRules: [{ resources: ["clusters/status"] }] },
+        },
+      },
+      { kind: "ValidatingAdmissionPolicyBinding", spec: { validationActions: ["Deny"] } },
+      { kind: "PodDisruptionBudget", spec: { minAvailable: 2 } },
+    ]);
+    expect(forDrains(settingsWith("postgres", "one-vm"))).toEqual([]);
+    expect(forDrains(settingsWith(atHome))).toEqual([]);
+  });
+
   it("omits the shared cluster if no application uses it", () => {
     expect(objectsOf(settingsWith(atHome), "Cluster")).toMatchObject([
       { metadata: { name: "wiki-db" } },
@@ -172,9 +192,8 @@ describe("the clusters", () => {
       { ...wiki, name: "photos", database: atHome },
     ];
     const { prerequisites = [] } = planOf(settingsWith("postgres", "hybrid", { apps }));
-    const admitted = prerequisites.map((one) =>
-      JSON.stringify(one).match(/(?<="values":\[")[^\]]+/g),
-    );
+    const policies = prerequisites.filter(({ kind }) => kind === "NetworkPolicy");
+    const admitted = policies.map((one) => JSON.stringify(one).match(/(?<="values":\[")[^\]]+/g));
     expect(admitted).toEqual([
       ['cnpg-system"', 'wiki"'],
       ['cnpg-system"', 'photos"'],
