@@ -188,7 +188,10 @@ export function describePlan({
     ...onControlPlane("save an etcd snapshot"),
     responds ? "drain the node" : "delete its pods without waiting for the node",
     ...volumes.map((volume) => `delete the volume ${describeVolume(volume)}`),
-    ...lostShares(machine).map((share) => `start ${share} empty`),
+    ...lostShares(machine).map(
+      (share) =>
+        `start ${share} empty. Its applications wait for 'hybrid restore', or for 'hybrid app restart <app> --empty-share'`,
+    ),
     ...onControlPlane(
       "remove it from etcd. Until the new node joins, no other control plane may fail",
     ),
