@@ -65,7 +65,8 @@ function writtenShares(app: App): readonly WrittenShare[] {
 const knownVolume = podVolume("shares");
 
 function checkOf(app: App, share: WrittenShare, more: Readonly<Record<string, string>>): Container {
-  const { user = nobody } = app;
+  // An image that starts as root can use a share on which `nobody` leaves no mark, and finds no directory at first.
+  const { user = app.podSecurity === "restricted" ? nobody : 0 } = app;
   const claim = savedClaimName(share.storage);
   const variables = { APP: app.name, SHARE: share.name, CLAIM: claim, ...more };
   return {

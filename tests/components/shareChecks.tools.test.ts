@@ -87,3 +87,14 @@ it("leaves nothing on an empty share that is mounted whole", async () => {
 it("ends the Job of a deployment without a mark on a lost share", async () => {
   expect(await check(inUse, { ONLY_MARKS: "true" })).toMatchObject({ code: 0, entries: [] });
 });
+
+it.each([
+  [{ podSecurity: "baseline" }, 0],
+  [{ podSecurity: "baseline", user: 1000 }, 1000],
+  [{ podSecurity: "restricted" }, 65_534],
+])("runs for an application with %j as the user %d", (keys, runAsUser) => {
+  const app = { name: "files", sharedStorage, shared: { "/srv": "documents" }, ...keys };
+  expect(shareSteps(app as unknown as App).containers).toMatchObject([
+    { securityContext: { runAsUser } },
+  ]);
+});
