@@ -8,6 +8,7 @@ import {
   copyDirectory,
   journals,
   literal,
+  optionsForSkips,
   snapshotHosts,
   volumeDirectory,
 } from "../backup/snapshotScripts";
@@ -80,7 +81,7 @@ for volume in ${volumeDirectory}/*; do
 done
 `;
 
-const ofVolume = `"$SNAPSHOT:$source" --target "$volume" --exclude /lost+found --exclude /${restoreMarker} --exclude /${marksDirectory} --exclude-file /tmp/skips`;
+const ofVolume = `"$SNAPSHOT:$source" --target "$volume" --exclude /lost+found --exclude /${restoreMarker} --exclude /${marksDirectory}`;
 
 /** For a `line` of the index, and its `file`. */
 const ofCopy = `"$SNAPSHOT:${copyDirectory}/\${line%% *}" --target "\${file%/*}"`;
@@ -91,6 +92,7 @@ const plan = (options: string): string =>
 
 /** Writes what a restore would replace or delete to /tmp/differences, and what it would add to /tmp/missing. */
 const findDifferences = `set --
+  ${optionsForSkips}
   : >/tmp/differences
   : >/tmp/missing
   while IFS= read -r line; do
@@ -210,10 +212,11 @@ const markVolume = `marker=$volume/${restoreMarker} earlier= restore=\${RESTORE:
     refuse "An earlier restore may have left half-written files in the volume \${volume##*/}. Fix: restore it with --replace, or repeat the command to keep them"
   fi
   set --
+  ${optionsForSkips}
   case "$OVERWRITE $earlier" in
     always*)
       mode=replace
-      set -- --delete
+      set -- "$@" --delete
       ${keepMountPoints}
       echo "$restore $SNAPSHOT $mode" | dd of="$marker" conv=fsync 2>/dev/null ||
         echo "The top of the volume \${volume##*/} is not writable, so it gets no marker" ;;
@@ -226,7 +229,7 @@ const markVolume = `marker=$volume/${restoreMarker} earlier= restore=\${RESTORE:
       mode=fill
       if has_files "$volume"; then
         mode=keep
-        set -- --overwrite never
+        set -- "$@" --overwrite never
         ${keepFiles}
       fi
       echo "$restore $SNAPSHOT $mode" >/tmp/marker

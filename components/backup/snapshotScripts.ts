@@ -18,6 +18,12 @@ export const literal = `literal() { printf '%s\\n' "$1" | sed 's/[[*?\\\\]/\\\\&
 /** SQLite applies these files to the database beside them, so they must not meet another version of it. */
 export const journals = "-wal -shm -journal";
 
+/**
+ * Adds the patterns of /tmp/skips to `$@`. They must precede each `--exclude` of a file, which their `!` would undo.
+ * restic puts those of `--exclude-file` last.
+ */
+export const optionsForSkips = `while IFS= read -r skip; do [ -z "$skip" ] || set -- "$@" --exclude "$skip"; done </tmp/skips`;
+
 /** `sqliteCopies.py` creates it. A SQLite database without a copy must be older. */
 export const sqliteStamp = "/tmp/sqlite-stamp";
 

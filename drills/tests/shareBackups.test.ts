@@ -92,12 +92,16 @@ it.each([
   expect(await expired()).toEqual([0]);
 });
 
-it("takes no backup of an export that has only directories in place of its files", async () => {
+it.each([
+  ["directories", []],
+  ["the files of its NAS", ["#recycle/desktop.ini", "@eaDir/index", "documents/.DS_Store"]],
+])("takes no backup of an export that has only %s in place of its files", async (_, files) => {
   const { share, write, backUp, replace, shell, snapshots } = nas();
   write("documents/letter");
   await backUp();
   await replace();
   mkdirSync(`${share}/documents`);
+  write(...files);
   const { code, stdout } = await shell(claimBackupScript);
   expect([code, (await snapshots()).length]).toEqual([1, 1]);
   expect(stdout).toContain("hybrid app restore shares --volume shared-0");
@@ -136,4 +140,28 @@ it.each([
     existsSync(`${share}/${name}`),
   );
   expect(left).toEqual([film, mark, letter]);
+});
+
+describe("a directory that stays in the backup of a share whose top is a media library", () => {
+  const SKIPS = skipPatterns(["."], ["documents"]);
+
+  it("has the copy of a database in place of its live files", async () => {
+    const { share, write, backUp, shell } = nas();
+    write("documents/db", "documents/db-wal", "../.copies/sqlite-0/db");
+    writeFileSync(`${share}/../.copies/index`, `sqlite-0 ${share}/documents/db\n`);
+    await backUp({ SKIPS });
+    const { stdout } = await shell("restic ls --no-lock latest");
+    expect(stdout.match(/[^/]+\/db.*/g)).toEqual(["sqlite-0/db"]);
+  });
+
+  it("gets no old journal beside a database that stays", async () => {
+    const { share, write, backUp, shell, snapshots } = nas();
+    write("documents/db-wal");
+    writeFileSync(`${share}/documents/db`, "SQLite format 3\0");
+    await backUp({ SKIPS });
+    rmSync(`${share}/documents/db-wal`);
+    const SNAPSHOT = textAt((await snapshots())[0], "id");
+    const { code } = await shell(restoreScript, { SNAPSHOT, OVERWRITE: "never", SKIPS });
+    expect([code, readdirSync(`${share}/documents`)]).toEqual([0, ["db"]]);
+  });
 });

@@ -2,10 +2,11 @@ import {
   checkOriginals,
   copyDirectory,
   optionsForCopies,
+  optionsForSkips,
   reportCopies,
   volumeDirectory,
 } from "../snapshotScripts";
-import { marksDirectory } from "../../../catalog/apps/foreignFiles";
+import { marksDirectory, systemFiles } from "../../../catalog/apps/foreignFiles";
 import { scriptFile } from "../../../config/base/kubernetes/scriptFile";
 import { skipTag } from "../../../config/model/storage/skipPatterns";
 import { sharedStorageClass } from "../../../config/sections/sharedStorage";
@@ -32,6 +33,7 @@ export const markedTag = "marked";
 const shareFunctions = scriptFile(__dirname, "share.sh", {
   MARKS: marksDirectory,
   RESTORE_MARKER: restoreMarker,
+  IGNORED: systemFiles.map((name) => `-name '${name}'`).join(" -o "),
   DISK_TAG: snapshotTags.disk,
 });
 
@@ -42,7 +44,8 @@ const addClaim = `case ,\${TAGS:-}, in
 esac
 if [ -n "\${SKIPS:-}" ]; then
   printf '%s\\n' "$SKIPS" | sed "s,/,$volume/," >/tmp/skips
-  set -- "$@" --exclude-file /tmp/skips --tag "${skipTag}$(printf %s "$SKIPS" | base64 -w 0)"
+  ${optionsForSkips}
+  set -- "$@" --tag "${skipTag}$(printf %s "$SKIPS" | base64 -w 0)"
 fi`;
 
 /** The pod asks to run again as the `<user>:<group>` in its termination message. */

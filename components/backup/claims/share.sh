@@ -1,6 +1,7 @@
 # Functions for the backup of a claim of the class `shared` at `$volume`. podScripts.ts has the values.
 #
 # find_saved <expression>: `find`, without what the backup leaves out. `$SKIPS` has the lines of `skipPatterns`.
+# find_files <action>: the same for files, without those that a NAS puts into an empty share.
 # add_share: names its disk, unless it has no files. It ends the script for a share that has lost its files.
 #
 # Only ext4 and XFS have a lasting id. Elsewhere, as on NFS, the oldest change time tells a share from its successor,
@@ -20,10 +21,11 @@ END
   # shellcheck disable=SC2086
   find "$volume" -mindepth 1 \( "$@" \) -prune -o $expression
 )
+find_files() { find_saved \( __IGNORED__ \) -prune -o ! -type d "$@"; }
 oldest() { awk 'NR == 1 || $1 < least { least = $1 } END { print least }'; }
 add_share() {
   marked=$(find "$volume/__MARKS__" -type f -exec stat -c %Z {} + 2>/dev/null | oldest)
-  if [ -z "$(find_saved ! -type d -print 2>&1 | head -n 1)" ]; then
+  if [ -z "$(find_files -print 2>&1 | head -n 1)" ]; then
     [ -z "$marked" ] && [ "$SERIES" = claim ] || return 0
     earlier=$(restic snapshots --no-lock --json --host claim --path "$volume")
     case $earlier in *'"__DISK_TAG__'*) ;; *) return 0 ;; esac
@@ -33,7 +35,7 @@ add_share() {
   case $(stat -f -c %T "$volume") in
     ext* | xfs) add_volume "$volume" "${SKIPS:-}" ;;
     *)
-      since=${marked:-$(find_saved ! -type d -exec stat -c %Z {} + 2>/dev/null | oldest)}
+      since=${marked:-$(find_files -exec stat -c %Z {} + 2>/dev/null | oldest)}
       add_disk "$NAME" "${since:+$since ${SKIPS:-}}" ;;
   esac
 }
