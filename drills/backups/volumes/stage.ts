@@ -15,6 +15,7 @@ import {
   serverPort,
 } from "../../../config/model/backups/server";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { shareCheckName } from "../../../config/model/apps/shareChecks";
 import { messageOf } from "../../../config/base/messageOf";
 import { root } from "../../../config/base/root";
 import { settings } from "../../../tests/support/settings";
@@ -150,7 +151,7 @@ export class VolumeStage implements DaemonStage {
         (one) => valueAt(one, "spec", "suspend") !== true && valueAt(one, "spec", "replicas") !== 0,
       )
       .map((one) => textAt(one, "metadata", "name"))
-      .filter((name) => !name.startsWith("backup-"));
+      .filter((name) => !name.startsWith("backup-") && name !== shareCheckName);
   }
 
   /** For the functions of the commands. It logs to `commands.log`. */
