@@ -61,9 +61,33 @@ has_files() {
 }
 `;
 
-/** `$SKIPS` has what the snapshot leaves out of a share, which no restore deletes. `missing_in <target>` prints the paths of /tmp/plan that do not exist, relative to the volume. */
+/**
+ * `$SKIPS` has the `skipPatterns` of what a restore does not touch in a share. `list_skips` writes them to /tmp/skips,
+ * with each parent that is no directory in the snapshot: restic would delete it with all that it has. `unskipped`
+ * filters lines of the index. `missing_in <target>` prints the paths of /tmp/plan that do not exist, relative to the volume.
+ */
 const start = `${readIndex}
-printf '%s\\n' "\${SKIPS:-}" >/tmp/skips
+list_skips() {
+  printf '%s\\n' "\${SKIPS:-}" | tee /tmp/skips >/tmp/patterns
+  while IFS= read -r parent; do
+    while parent=\${parent%/*}; [ -n "\${parent#!}" ]; do
+      plain=$(printf %s "$parent" | sed -E 's/\\[(.)]|\\\\(.)/\\1\\2/g')
+      [ -d "$volume$plain" ] || continue
+      restic ls --no-lock --json "$SNAPSHOT" "$source$plain" </dev/null >/tmp/parent
+      [ "$(jq -r --arg path "$source$plain" 'select(.path == $path).type' /tmp/parent)" != dir ] || break
+      printf '%s\\n' "$parent" >>/tmp/skips
+    done
+  done </tmp/patterns
+}
+unskipped() {
+  while IFS= read -r line; do
+    kept=$line
+    while IFS= read -r skip; do
+      [ -z "$skip" ] || case \${line#* }/ in "$volume"\${skip#!}/*) case $skip in '!'*) kept=$line ;; *) kept= ;; esac ;; esac
+    done </tmp/skips
+    [ -z "$kept" ] || printf '%s\\n' "$kept"
+  done
+}
 ${literal}
 missing_in() {
   sed -nE 's, with size [0-9.]+ [KMGTi]*B$,,; s,^restored +/,/,p' /tmp/plan | while IFS= read -r item; do
@@ -75,8 +99,9 @@ missing_in() {
 const forEachVolume = (commands: string): string => `
 for volume in ${volumeDirectory}/*; do
   is_saved "$volume" || continue
-  copies_in "$volume" >/tmp/copies
   source=$(source_of "$volume")
+  list_skips
+  copies_in "$volume" | unskipped >/tmp/copies
   ${commands}
 done
 `;

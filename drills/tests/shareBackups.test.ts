@@ -1,14 +1,22 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { restoreScript } from "../../components/apps/backupScripts";
+import { compareScript, restoreScript } from "../../components/apps/backupScripts";
 import { claimBackupScript } from "../../components/backup/claims/podScripts";
 import { expiredSnapshots } from "../../components/backup/retention";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../config/base/json";
 import { run } from "../../config/base/processes";
 import { root } from "../../config/base/root";
-import { skipPatterns } from "../../config/model/storage/skipPatterns";
+import { eitherSkips, skipPatterns } from "../../config/model/storage/skipPatterns";
 
 /*
  * The scripts of a share's backup and restore, with restic and BusyBox. A directory in memory stands for an NFS export:
@@ -140,6 +148,44 @@ it.each([
     existsSync(`${share}/${name}`),
   );
   expect(left).toEqual([film, mark, letter]);
+});
+
+it.each([
+  ["lacks its parent", "my [library]/a\\b/films", []],
+  ["has a file in place of its parent", "library/films", ["library"]],
+  ["has only the top one of its parents", "library/video/films", ["library/list"]],
+])("does not delete a media library if the backup %s", async (_, library, files) => {
+  const { share, write, backUp, shell, snapshots } = nas();
+  const SKIPS = skipPatterns([library], []);
+  write("letter", ...files);
+  await backUp({ SKIPS });
+  for (const file of files) rmSync(`${share}/${file}`);
+  write(`${library}/film`, "newer");
+  const variables = { SNAPSHOT: textAt((await snapshots())[0], "id"), OVERWRITE: "always", SKIPS };
+  expect((await shell(compareScript, variables)).stdout).toContain("differs 1 ");
+  expect(await shell(restoreScript, variables)).toMatchObject({ code: 0 });
+  const left = [`${library}/film`, "newer", ...files].filter((name) =>
+    existsSync(`${share}/${name}`),
+  );
+  expect(left).toEqual([`${library}/film`, ...files]);
+});
+
+it("replaces nothing in a media library that is newer than the backup, not even a database", async () => {
+  const { share, write, backUp, shell, snapshots } = nas();
+  write("films/old", "../.copies/sqlite-0/db", "../.copies/sqlite-1/db");
+  write("films/db", "documents/db");
+  const index = `sqlite-0 ${share}/films/db\nsqlite-1 ${share}/documents/db\n`;
+  writeFileSync(`${share}/../.copies/index`, index);
+  await backUp();
+  write("films/new");
+  const SKIPS = eitherSkips("", skipPatterns(["."], ["documents"]));
+  const variables = { SNAPSHOT: textAt((await snapshots())[0], "id"), OVERWRITE: "always", SKIPS };
+  expect(await shell(restoreScript, variables)).toMatchObject({ code: 0 });
+  expect(
+    ["films/new", "films/db", "documents/db"].map((name) =>
+      readFileSync(`${share}/${name}`, "utf8"),
+    ),
+  ).toEqual(["films/new", "films/db", "../.copies/sqlite-1/db"]);
 });
 
 describe("a directory that stays in the backup of a share whose top is a media library", () => {

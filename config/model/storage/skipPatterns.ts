@@ -24,6 +24,18 @@ export function skipPatterns(skipped: readonly string[], kept: readonly string[]
   return [...new Set([...ofWhole, ...below.toSorted()])].join("\n");
 }
 
+/** The patterns that leave out all that one of two results of `skipPatterns` does. */
+export function eitherSkips(left: string, right: string): string {
+  const both = [left, right].map((patterns) => patterns.split("\n").filter(Boolean));
+  const ofWhole = both.filter((lines) => lines.includes(everything));
+  const lines = [...new Set(both.flat())].filter((line) => line !== everything).toSorted();
+  const tops = lines.filter(
+    (line) => line.startsWith("!") && ofWhole.every((other) => other.includes(line)),
+  );
+  const below = lines.filter((line) => !line.startsWith("!"));
+  return [...(ofWhole.length > 0 ? [everything] : []), ...tops, ...below].join("\n");
+}
+
 /** Whether a backup with these patterns lacks a directory. */
 export function isSkippedBy(patterns: string, directory: string): boolean {
   const path = `${patternOf(directory)}/`;

@@ -11,6 +11,7 @@ import { bucketJobName } from "../../../config/model/backups/buckets";
 import { databaseLabel } from "../../../config/model/cluster/claimBackups";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
 import { tenantLabel } from "../../../config/base/kubernetes/tenantLabel";
+import { skipAnnotation, skipTag } from "../../../config/model/storage/skipPatterns";
 import { closeFakes } from "../../support/fakeCluster";
 import { backupAt, BackupCluster, bucket, wiki } from "./cluster";
 
@@ -74,7 +75,7 @@ async function holderOf(kind: (typeof kinds)[number]) {
     await prepared?.write(true, restoreId);
     return created.splice(0);
   };
-  return { cluster, restore };
+  return { cluster, restore, holder: holders[kind] };
 }
 
 const names = (jobs: readonly JsonObject[]): readonly string[] =>
@@ -118,6 +119,45 @@ it("writes a claim as the owner of its files after a backup that found none", as
     runAsGroup: 100,
   });
 });
+
+it.each([
+  ["", "/films", "/films"],
+  ["/films", "", "/films"],
+  ["/series", "/films", "/films\n/series"],
+  ["/a/films", "/*\n!/a", "/*\n!/a\n/a/films"],
+  ["/*\n!/a\n!/b", "/*\n!/b\n!/c", "/*\n!/b"],
+])(
+  "neither saves nor replaces what a share left out then, %j, or today, %j",
+  async (then, today, both) => {
+    const { cluster, holder } = await holderOf("claim");
+    cluster.api.set(`${core}/persistentvolumeclaims/data`, {
+      metadata: { annotations: { [skipAnnotation]: today } },
+    });
+    const tags = ["user=0", skipTag + btoa(then)];
+    cluster.run = () => JSON.stringify([{ id: "a1", time: "2024-12-01", tags }]);
+    const prepared = await holder.prepareRestore?.({
+      backup: backupAt("a1", "01T03:13"),
+      log: jest.fn(),
+    });
+    const created: JsonObject[] = [];
+    cluster.afterChange = ({ method, body }) => {
+      if (method === "POST") created.push(objectAt(body));
+    };
+    await prepared?.compare?.();
+    cluster.run = () => "snapshot 0123abcd saved";
+    await prepared?.save();
+    await prepared?.write(true);
+    await prepared?.write(false);
+    const skips = created.map((job) => {
+      const [container] = objectsAt(job, "spec", "template", "spec", "containers");
+      return textAt(
+        objectsAt(container, "env").find(({ name }) => name === "SKIPS"),
+        "value",
+      );
+    });
+    expect(skips).toEqual([both, both, both, then]);
+  },
+);
 
 it("replaces no object of a bucket after a loss", async () => {
   const [job] = await (await holderOf("bucket")).restore({ isAfterLoss: true });

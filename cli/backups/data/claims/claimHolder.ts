@@ -11,7 +11,11 @@ import { type JsonObject, mergeJson, objectAt } from "../../../../config/base/js
 import type { PersistentVolumeClaim, Pod } from "../../../../config/base/kubernetes/kinds/builtIn";
 import { sharedStorageClass } from "../../../../config/sections/sharedStorage";
 import { type JobStep, runStep } from "../../../stack/cluster/job";
-import { skipPatternsIn } from "../../../../config/model/storage/skipPatterns";
+import {
+  eitherSkips,
+  skipAnnotation,
+  skipPatternsIn,
+} from "../../../../config/model/storage/skipPatterns";
 import { volumeClassOf } from "../../../../config/model/storage/volumeClasses";
 import {
   annotationOf,
@@ -136,13 +140,14 @@ export function claimHolder(jobs: ClaimJobs, written = jobs.found.name, below = 
     const directory = annotationOf(claim, savedDirectoryMark) || ".";
     const verifies = !isNew && !isContinued;
     const saved = (listed ?? (await list(log))).find(({ id }) => id === backup.id);
-    // What the backup leaves out is neither deleted nor saved for the undo.
     const skips = below === "." ? skipPatternsIn(saved?.tags ?? []) : "";
-    const ofSkips = skips === "" ? {} : { SKIPS: skips };
+    // What that backup or today's leaves out is neither replaced nor saved for the undo.
+    const untouched = eitherSkips(skips, annotationOf(claim, skipAnnotation));
+    const ofUntouched = untouched === "" ? {} : { SKIPS: untouched };
     const variables = {
       SNAPSHOT: backup.id,
       REQUIRED: "1",
-      ...ofSkips,
+      ...(skips !== "" && { SKIPS: skips }),
       ...(below !== "." && { BELOW: below }),
     };
     const { isRoot, securityContext } = writerOf(await newestTags(log), jobs.isRestricted, false);
@@ -172,21 +177,29 @@ export function claimHolder(jobs: ClaimJobs, written = jobs.found.name, below = 
     const template = await writable(log, isNew, { groups, directory, claimName: written });
     const target = { template, variables, givesUp: true } as const;
     const tags = (await newestTags(log)).filter((tag) => /^\w+=[\w.:-]+$/.test(tag));
+    const replacing = { ...variables, ...ofUntouched };
     return {
-      compare: () => compareFiles(app, target, name),
+      compare: () => compareFiles(app, { ...target, variables: replacing }, name),
       save: () =>
         saveForUndo(app, "claim", {
           ...target,
-          variables: { TAGS: tags.join(","), ...ofSkips },
+          variables: { TAGS: tags.join(","), ...ofUntouched },
           title: `saving the current files of ${name}`,
           script: claimBackupScript,
           fix: bucketFix,
         }),
       write: async (replaces, restoreId) => {
+        if (replaces && untouched !== skips)
+          log(
+            `${name}: what today's backups leave out, such as a media library, stays as it is. Without --replace, the command adds its missing files`,
+          );
         const step: JobStep = {
           ...target,
           writes: { targets: [name], restoreId },
-          variables: { ...variables, ...writeVariables(replaces, restoreId, isAfterLoss) },
+          variables: {
+            ...(replaces ? replacing : variables),
+            ...writeVariables(replaces, restoreId, isAfterLoss),
+          },
           title: `restoring ${name}`,
           fix: `${writeFix} enlarge the claim${isAfterLoss ? `${filesFix(namespace, backup)} --volume ${name}` : ""}`,
         };
