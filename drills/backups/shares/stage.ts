@@ -127,7 +127,7 @@ async function chartObjects(release: JsonObject): Promise<readonly JsonObject[]>
 /** The nightly job would wait ten minutes for a pod. */
 const impatient = (object: JsonObject): JsonObject =>
   JSON.parse(
-    JSON.stringify(object).replace("SECONDS - started < 600", "SECONDS - started < 40"),
+    JSON.stringify(object).replace("SECONDS - moved < 600", "SECONDS - moved < 40"),
   ) as JsonObject;
 
 const isStorage = ({ kind }: JsonObject): boolean =>
