@@ -133,14 +133,21 @@ async function waitingVariables(
   const environment = pid === undefined ? undefined : await node.read(`/proc/${pid}/environ`);
   if (environment === undefined) return [];
   const isCompared = (name: string): boolean => variables.has(name) || /_proxy$/i.test(name);
-  const running = valuesIn(environment.split("\0"), isCompared);
+  const entries = valuesIn(environment.split("\0"), isCompared);
+  // Talos passes each variable twice: from the machine config, and from its own environment.
+  const running = new Map([...entries].map(([name, values]) => [name, values.slice(0, 1)]));
   return differingKeys(variables, running).map(changeNames.variable);
 }
 
-const waitingModules = async (node: Reader): Promise<readonly string[]> =>
+const waitingModules = async (
+  node: Reader,
+  { ambiguousModules }: BootSettings,
+): Promise<readonly string[]> =>
   (await node.list("runtime", "KernelModuleSpecs.runtime"))
     .filter(hasChanged)
-    .map((module) => changeNames.module(textAt(module, "id")));
+    .map((module) => textAt(module, "id"))
+    .filter((name) => !ambiguousModules.includes(name))
+    .map(changeNames.module);
 
 async function waitingSettings(node: Reader, settings: BootSettings): Promise<readonly string[]> {
   const processes = await node.processes();
@@ -148,7 +155,7 @@ async function waitingSettings(node: Reader, settings: BootSettings): Promise<re
     waitingFiles(node, settings),
     waitingOfEtcd(node, settings, processes),
     waitingVariables(node, settings, processes),
-    waitingModules(node),
+    waitingModules(node, settings),
   ]);
   return waiting.flat();
 }

@@ -58,7 +58,8 @@ function filesOf({ files, variables }: BootSettings): BootedSystem["files"] {
       .filter((path) => !canCreate(path))
       .map((path) => `3 1 8:6 ${path} ${path} rw - xfs /dev/sda6 rw`),
   ];
-  const environment = [...pairsOf(variables), "XDG_RUNTIME_DIR=/run"];
+  // Talos adds its own environment, which has the variables too.
+  const environment = [...pairsOf(variables), "XDG_RUNTIME_DIR=/run", ...pairsOf(variables)];
   return written
     .set("/proc/1/mountinfo", { content: `${mounts.join("\n")}\n`, mode: 0o444 })
     .set(`/proc/${containerdPid}/environ`, { content: `${environment.join("\0")}\0`, mode: 0o400 });
@@ -104,7 +105,9 @@ export function bootedSystem(
   const modules = [...current.modules.keys()].map((name) => {
     const parameters = history.flatMap((settings) => [settings.modules.get(name) ?? []]);
     const loadedAt = history.findIndex((settings) => settings.modules.has(name));
-    return [name, { version: versionOf(parameters.slice(loadedAt)), spec: { name } }] as const;
+    const rewrites = Number(current.ambiguousModules.includes(name));
+    const version = versionOf(parameters.slice(loadedAt)) + rewrites;
+    return [name, { version, spec: { name } }] as const;
   });
   const etcdVersion = versionOf(history.map((settings) => [settings.etcdFlags, settings.etcd]));
   return {

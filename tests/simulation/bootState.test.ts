@@ -106,6 +106,15 @@ it.each([
   expect((await state()).waiting).toEqual([]);
 });
 
+it.each([
+  ["a variable", [proxy]],
+  ["parameters for a module of another patch", [zfs(), zfs("a=1")]],
+])("finds nothing on a node that has booted with %s", async (_, patches) => {
+  await bootWith(...patches);
+  await apply(...patches, { machine: { nodeLabels: { other: "label" } } });
+  expect((await state()).waiting).toEqual([]);
+});
+
 it("finds nothing after the changes are undone, and reads the size", async () => {
   await bootWith();
   await apply(file("/var/a"), flag("snapshot-count"), proxy);

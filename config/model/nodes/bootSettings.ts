@@ -25,6 +25,8 @@ export interface BootSettings {
   readonly variables: Values;
   /** The parameters of each kernel module. */
   readonly modules: Values;
+  /** The modules that have several entries with different parameters. Talos writes one after the other, at each boot too. */
+  readonly ambiguousModules: readonly string[];
 }
 
 /** A later entry replaces an earlier one. */
@@ -44,6 +46,10 @@ export function bootSettingsOf(documents: readonly Json[]): BootSettings {
     some.flatMap((document) => Object.entries(objectAt(document, ...path)));
   const environments = documents.filter((one) => textAt(one, "kind") === "EnvironmentConfig");
   const etcd = entriesAt(documents, "cluster", "etcd");
+  const moduleEntries = documents
+    .flatMap((document) => objectsAt(document, "machine", "kernel", "modules"))
+    .map((module) => [textAt(module, "name"), module["parameters"] ?? []] as const);
+  const modules = valuesOf(moduleEntries);
   return {
     files: machineFilesOf(documents).filter(({ path }) => path !== criCustomizationFile),
     etcdFlags: valuesOf(entriesAt(documents, "cluster", "etcd", "extraArgs")),
@@ -52,11 +58,10 @@ export function bootSettingsOf(documents: readonly Json[]): BootSettings {
       ...entriesAt(documents, "machine", "env"),
       ...entriesAt(environments, "variables"),
     ]),
-    modules: valuesOf(
-      documents
-        .flatMap((document) => objectsAt(document, "machine", "kernel", "modules"))
-        .map((module) => [textAt(module, "name"), module["parameters"]]),
-    ),
+    modules,
+    ambiguousModules: moduleEntries
+      .filter(([name, parameters]) => !deepEqual(parameters, modules.get(name)))
+      .map(([name]) => name),
   };
 }
 
