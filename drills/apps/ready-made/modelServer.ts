@@ -89,7 +89,7 @@ export async function withModelServer(context: Context, work: () => Promise<void
     const inOllama = shellOf(context, inferenceNamespace, `deployment/${inferenceName}`, "ollama");
     const create = `ollama show ${model} >/dev/null 2>&1 || ollama create ${model} -f /model/Modelfile 2>&1 | tail -c 200`;
     await inOllama(create);
-    context.check("its models", await inOllama("ollama list | awk 'NR > 1 { print $1 }'"), model);
+    context.check("its model", await inOllama(`ollama list | grep -o '^${model}'`), model);
   });
   const host = await addressOf(context, inferenceNamespace, inferenceName);
   const stranger = new Visitor(host, modelHost);
