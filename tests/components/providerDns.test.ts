@@ -76,6 +76,7 @@ describe("a stack with only Cloudflare", () => {
 
   it.each([
     ["hybrid", /^hybrid$/],
+    ["hybrid-0123456789ab", /^hybrid-0123456789ab$/],
     ["another-cluster", /^hybrid-[0-9a-f]{12}$/],
   ])("beside a deployed release with the owner ID %s has %s", async (txtOwnerId, expected) => {
     const type = "kubernetes:helm.sh/v3:Release";

@@ -8,7 +8,7 @@ import { type ExportedState, pendingOperations } from "../../../config/base/pulu
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { siteOfClass } from "../../../config/model/storage/volumeClasses";
 import type { Site } from "../../../config/sections/settings";
-import { keptOwnerId } from "../../../migrations/state/dnsOwner";
+import { keptOwnerId } from "../../../config/deployed/state/dnsOwner";
 import { type StoredData, storedData } from "../../backups/data/stored";
 import { removeJournal } from "../../backups/loss/journal";
 import { unfinishedRecovery } from "../../backups/loss/record";

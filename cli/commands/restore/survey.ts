@@ -7,7 +7,7 @@ import { formatValue } from "../../../config/problems/problem";
 import type { ExportedState } from "../../../config/base/pulumi/state";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { readParsedStack } from "../../../config/file/stackFile";
-import { keptOwnerId } from "../../../migrations/state/dnsOwner";
+import { keptOwnerId } from "../../../config/deployed/state/dnsOwner";
 import { features } from "../../../features";
 import { readJournal } from "../../backups/loss/journal";
 import { claimOfVolume, type Loss } from "../../backups/loss/loss";
