@@ -1,3 +1,5 @@
+import { withReferences } from "./references";
+
 /* A fix as a typed value, and its text. `printedFix.ts` adapts it to the file of one stack. */
 
 type Value = string | number | boolean;
@@ -26,7 +28,7 @@ export type Remedy =
       readonly before?: string;
       readonly isGenerated?: true;
     }
-  /** Anything else. It is printed as it is. With `movesEntries`, later records of a zone file can get other lines. */
+  /** Anything else. It is printed as it is, with the name in the place of `<stack>`. With `movesEntries`, later records of a zone file can get other lines. */
   | { readonly kind: "text"; readonly text: string; readonly movesEntries?: true };
 
 /** The fields of a problem that state its fix: `{ path, message, ...settingFix(path, 3) }`. */
@@ -75,7 +77,7 @@ export function remedyText(remedy: Remedy, stack?: string): string {
       return `${before}hybrid secret set ${remedy.key.replace(/^hybrid:/, "")}${input}${inStack}`;
     }
     case "text":
-      return remedy.text;
+      return withReferences(remedy.text, "<stack>", (found) => stack ?? found);
   }
 }
 

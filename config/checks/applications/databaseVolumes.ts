@@ -45,6 +45,7 @@ function problemsOf(path: string, app: App, container: AppContainer): readonly P
     ...dumpSteps(
       { app: app.name, container: name, image },
       `edit '${app.name}': ${keep}. Deploy that`,
+      "<stack>",
     ),
     `If you can afford to lose its data at each restart, ${discard} instead.`,
   ];

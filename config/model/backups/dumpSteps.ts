@@ -54,29 +54,32 @@ function scriptsOf(image: string): Scripts | undefined {
   return family === "postgres" || family === "mongo" ? scripts[family] : undefined;
 }
 
-const stackOption = (stack: string): string => (stack === "" ? "" : ` --stack ${stack}`);
-
-/** The commands that save and load a dump. @param stack empty for the selected one */
-export function dumpCommands({ app, container, image }: LostDatabase, stack = ""): Scripts {
+/** The commands that save and load a dump. */
+export function dumpCommands({ app, container, image }: LostDatabase, stack: string): Scripts {
   const isMain = container === app;
-  const shell = `hybrid app shell ${app}${stackOption(stack)}${isMain ? "" : ` --container ${container}`} --`;
-  const file = `export/${isMain ? app : `${app}.${container}`}.dump`;
+  const shell = `hybrid app shell ${app} --stack ${stack}${isMain ? "" : ` --container ${container}`} --`;
+  const folder = `export/${stack.replace(/.*\//, "")}`;
+  const file = `${folder}/${isMain ? app : `${app}.${container}`}.dump`;
   const known = scriptsOf(image);
   const commandOf = (step: keyof Scripts): string =>
     known ? `${shell} sh -c '${known[step]}'` : `${shell} <the server's command to ${step} a dump>`;
-  // After the restart, the same command would replace the only dump by an empty one.
-  const save = `(set -C; mkdir -p -m 700 export; ${commandOf("save")} >${file})`;
+  // Only a whole dump gets the name. After the restart, `mv` would replace the only dump by an empty one.
+  const save = `(umask 077; mkdir -p ${folder}; ${commandOf("save")} >${file}.part && ln ${file}.part ${file} && rm ${file}.part)`;
   return { save, load: `${commandOf("load")} <${file}` };
 }
 
 /** The lines of a fix. @param restart the step that restarts the pod */
-export function dumpSteps(database: LostDatabase, restart: string, stack = ""): readonly string[] {
+export function dumpSteps(
+  database: LostDatabase,
+  restart: string,
+  stack: string,
+): readonly string[] {
   const { save, load } = dumpCommands(database, stack);
   return [
     `1. Let nobody write to it, and save a dump. That needs no deployment (${dumpPage}):`,
     `   ${save}`,
     "2. Check that the file has your data, and confirm that:",
-    `   hybrid app dump-saved ${database.app}${stackOption(stack)}`,
+    `   hybrid app dump-saved ${database.app} --stack ${stack}`,
     `3. Within an hour, ${restart}. The server starts empty.`,
     "4. Load the dump, and check your data:",
     `   ${load}`,

@@ -57,7 +57,7 @@ it.each<[object, string, string, object]>([
   [{ ...on("postgres:17.6"), scratch: [home] }, data, `add '${data}' to 'scratch'`, { scratch: [data], ...pgdata(data) }],
   [{ ...on("postgres:17.6"), files: { "/docker-entrypoint-initdb.d/a.sql": "SELECT 1" } }, data, "pg_dumpall", { scratch: [data], ...pgdata(data) }],
   [on("mariadb:lts"), "/var/lib/mysql", "mariadb-dump", { scratch: ["/var/lib/mysql"] }],
-  [beside({ sidecar: true }), "/var/lib/mysql", "hybrid app shell db --container sql -- ", on("me/app:1", "/data", "/var/lib/mysql")],
+  [beside({ sidecar: true }), "/var/lib/mysql", "hybrid app shell db --stack <stack> --container sql -- ", on("me/app:1", "/data", "/var/lib/mysql")],
   [{ ...on("postgres:9.6", home), ...pgdata(data) }, `${data}/pgdata`, `'PGDATA: ${home}/pgdata'`, pgdata(home)],
   [on("postgres:18-alpine", data), `${home}/18/docker`, `'PGDATA: ${data}/pgdata'`, pgdata(data)],
   [on("postgres:18", "/var/lib"), `${home}/18/docker`, `add '${home}: <GiB>' to 'volumes', and set 'PGDATA: ${home}/pgdata'`, { ...on("postgres:18", "/var/lib", home), ...pgdata(home) }],
