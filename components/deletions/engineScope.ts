@@ -2,7 +2,8 @@ import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 import { runSync } from "../../config/base/processes";
-import { isInline } from "../../config/base/pulumi/run";
+import { isInline, ofRun } from "../../config/base/pulumi/run";
+import { exportedResources } from "../../config/base/pulumi/stackState";
 import { urnOfProvider } from "../../config/base/pulumi/urn";
 import type { Deployed, Scope } from "./findings";
 
@@ -41,6 +42,7 @@ const list = { type: "string", multiple: true } as const;
 const options = {
   target: { ...list, short: "t" },
   "target-replace": list,
+  replace: list,
   exclude: { ...list, short: "x" },
   stack: { ...list, short: "s" },
   message: { ...list, short: "m" },
@@ -61,6 +63,8 @@ export interface RunScope extends Scope {
   readonly isUpdate: boolean;
   /** Whether the run may create or change a resource. It also changes what an excluded resource needs. */
   readonly includes: (urn: string) => boolean;
+  /** Whether an option or `pulumi state taint` asks for the replacement of a resource. */
+  readonly replaces: (urn: string) => boolean;
 }
 
 /** @param resources in the order of the state, so each follows its dependencies */
@@ -108,8 +112,11 @@ export function scopeOf(
   // The state does not tell what a new resource depends on.
   const mayBeTargeted = (urn: string): boolean =>
     targets.length === 0 || target.test(urn) || isSet("target-dependents");
+  const replace = matcherOf([values.replace ?? [], values["target-replace"] ?? []].flat());
+  const tainted = new Set(resources.filter(({ taint }) => taint).map(({ urn }) => urn));
   return {
     isUpdate,
+    replaces: (urn) => replace.test(urn) || tainted.has(urn),
     includes: (urn) =>
       (known.has(urn) ? targeted.has(urn) : mayBeTargeted(urn)) && !exclude.test(urn),
     deletes: (urn) => canDelete && targeted.has(urn) && !gone.has(urn) && !excluded.has(urn),
@@ -117,3 +124,8 @@ export function scopeOf(
     protects: !isSet("ignore-protect") && !(isSet("refresh") && pulumi.runtime.isDryRun()),
   };
 }
+
+/** What the command line of the engine includes in this run. */
+export const runScope: () => RunScope = ofRun(() =>
+  scopeOf(engineArguments(), process.env, (exportedResources() ?? []) as unknown as Deployed[]),
+);

@@ -29,6 +29,7 @@ export interface Deployed extends StateResource {
   readonly dependencies?: readonly string[];
   readonly external?: boolean;
   readonly pendingReplacement?: boolean;
+  readonly taint?: boolean;
 }
 
 export interface Scope {

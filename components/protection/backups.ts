@@ -12,7 +12,8 @@ import { movesArchive } from "../../config/deployed/state/archive";
 import { earlierChecks } from "../../config/problems/refusal";
 import { warn } from "../../config/problems/wording";
 import type { Settings } from "../../config/sections/settings";
-import { runScope, runStep, stateResources, takesStep } from "./run";
+import { runScope } from "../deletions/engineScope";
+import { runStep, stateResources, takesStep } from "./run";
 
 /** A Kubernetes object of the program, after the transformations of its owner. */
 export interface DeclaredObject {

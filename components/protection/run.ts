@@ -5,41 +5,51 @@ import { type JsonObject, objectAt, textAt, tryParseJson } from "../../config/ba
 import { run } from "../../config/base/processes";
 import type { BackupRequest, FolderRequest } from "../../config/base/pulumi/protectionRequest";
 import { isRepair } from "../../config/base/pulumi/repairRun";
-import { hasEngine, ofRun } from "../../config/base/pulumi/run";
+import { hasEngine } from "../../config/base/pulumi/run";
 import { RunError } from "../../config/base/pulumi/runError";
 import { mayConnectTo } from "../../config/base/pulumi/simulatedRun";
-import { isSkipped } from "../../config/base/pulumi/skippedSteps";
+import {
+  skippedSteps,
+  skipVariable,
+  stepsTakenVariable,
+} from "../../config/base/pulumi/skippedSteps";
 import { exportedResources } from "../../config/base/pulumi/stackState";
 import type { StateResource } from "../../config/base/pulumi/state";
 import { program } from "../../config/base/root";
 import { warn } from "../../config/problems/wording";
 import type { Settings } from "../../config/sections/settings";
-import { engineArguments, type RunScope, scopeOf } from "../deletions/engineScope";
-import type { Deployed } from "../deletions/findings";
+import { runScope } from "../deletions/engineScope";
 
 /* Under plain Pulumi, the program takes the steps of `hybrid up` that protect data. It runs the command's own code. */
-
-/** What the command line of the engine includes in this run. */
-export const runScope: () => RunScope = ofRun(() =>
-  scopeOf(engineArguments(), process.env, (exportedResources() ?? []) as unknown as Deployed[]),
-);
 
 /** Whether this run changes resources. A preview contacts no bucket, and a repair has its own checks. */
 export const isDeployment = (): boolean =>
   hasEngine() && !pulumi.runtime.isDryRun() && !isRepair() && runScope().isUpdate;
 
-/** Whether the program must take a step itself. */
-export function takesStep(step: "bucket" | "backup", settings: Settings): boolean {
+const omissions = {
+  bucket: "does not check whose backups are in the bucket",
+  backup: "can start a new version without its backup",
+} as const;
+
+/** Whether the program must take a step itself. It warns of a waiver, which a shell keeps for later runs. */
+export function takesStep(step: keyof typeof omissions, settings: Settings): boolean {
   const { backup, cluster, vault, dns, appBackups, features = [] } = settings;
   const ofFeatures = features.flatMap(({ plan }) => plan.backups ?? []).map(({ bucket }) => bucket);
   const ofCore = [backup, cluster.etcd.snapshots, vault.snapshots, dns.backup, appBackups];
   const buckets = [...ofCore, ...ofFeatures].filter((bucket) => bucket !== undefined);
-  return (
+  const isDue =
     buckets.length > 0 &&
     buckets.every(({ endpoint }) => mayConnectTo(endpoint)) &&
-    !isSkipped(step) &&
-    isDeployment()
-  );
+    process.env[stepsTakenVariable] !== "true" &&
+    isDeployment();
+  if (!isDue) return false;
+  const waivers = skippedSteps().filter((entry) => entry.split(":")[0] === step);
+  if (waivers.length > 0) {
+    void warn(
+      `${skipVariable}: has "${waivers.join(",")}", so this deployment ${omissions[step]}. Fix: unless you want that for this run, unset ${skipVariable}`,
+    );
+  }
+  return !waivers.includes(step);
 }
 
 /**

@@ -10,7 +10,7 @@ import path from "node:path";
 import { type Document, parseDocument } from "yaml";
 import { shellWord } from "../../cli/base/terminal/shell";
 import type { RunResult } from "../../config/base/processes";
-import { skipVariable } from "../../config/base/pulumi/skippedSteps";
+import { stepsTakenVariable } from "../../config/base/pulumi/skippedSteps";
 import { program, root } from "../../config/base/root";
 import type { Finished, Lab, LabNetworks } from "../../lab/lab";
 import { fillToolCache } from "../../tests/support/toolCache";
@@ -85,7 +85,7 @@ export class Owner {
     fillToolCache(folder("cache"));
     const {
       PULUMI_CONFIG_PASSPHRASE: _passphrase,
-      [skipVariable]: _skipped,
+      [stepsTakenVariable]: _taken,
       ...env
     } = forOperators.env;
     this.env = {

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { simulatedVariable } from "../../config/base/pulumi/simulatedRun";
-import { skipVariable } from "../../config/base/pulumi/skippedSteps";
+import { stepsTakenVariable } from "../../config/base/pulumi/skippedSteps";
 
 export interface OfflineDirectories {
   /** PULUMI_HOME with the plugins. Also the directory for temporary files. */
@@ -54,7 +54,7 @@ export function offlineEnvironment(
     GOGC: "400",
     [simulatedVariable]: "true",
     // Simulated pods have no data, and the bucket of the stack file does not exist.
-    [skipVariable]: "backup,bucket",
+    [stepsTakenVariable]: "true",
     PULUMI_HOME: home,
     PULUMI_BACKEND_URL: `file://${state}`,
     PULUMI_CONFIG_PASSPHRASE: offlinePassphrase,

@@ -132,6 +132,15 @@ it.each([
 });
 
 it.each([
+  ["up", ["tainted"]],
+  ["up --replace d*", ["db", "tainted"]],
+  ["up --target-replace db", ["db", "tainted"]],
+])("knows which resources 'pulumi %s' replaces", (line, expected) => {
+  const { replaces } = scopeOf(line.split(" "), {}, [{ urn: "tainted", type: "", taint: true }]);
+  expect(["db", "tainted"].filter(replaces)).toEqual(expected);
+});
+
+it.each([
   ["up", ["parent", "child", "new"]],
   ["up --target parent", ["parent"]],
   ["up --target parent --target-dependents", ["parent", "child", "new"]],

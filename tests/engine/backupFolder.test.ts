@@ -1,7 +1,7 @@
 import path from "node:path";
 import { restoreVariable } from "../../config/base/pulumi/restoreRun";
 import { upgradeVariable } from "../../config/base/pulumi/repairRun";
-import { skipVariable } from "../../config/base/pulumi/skippedSteps";
+import { skipVariable, stepsTakenVariable } from "../../config/base/pulumi/skippedSteps";
 import { dummySecrets } from "../../simulation/engine/dummyStack";
 import { VendorStub, type World } from "../cli/doctor/vendorStub";
 import { EngineProject, type Finished, root } from "../support/engine";
@@ -51,7 +51,7 @@ function variables(more: NodeJS.ProcessEnv, endpoint = bucket.origin): NodeJS.Pr
   const { cluster, sites, nodes, network, certificates } = exampleInput("one-vps");
   const backup = { bucket: "backups", endpoint, prefix: "main" };
   const settings = { cluster, sites, nodes, network, certificates, backup };
-  return { TEST_SETTINGS: JSON.stringify(settings), [skipVariable]: "", ...more };
+  return { TEST_SETTINGS: JSON.stringify(settings), [stepsTakenVariable]: "", ...more };
 }
 
 const up = (more: NodeJS.ProcessEnv = {}, endpoint?: string): Promise<Finished> =>
@@ -82,7 +82,15 @@ it("refuses the folder of an earlier cluster before it creates a key, and passes
   const refused = await up();
   expectRefusal(refused, earlier, "hybrid:backup.prefix main-", "With settings in code");
   const [, waiver] = new RegExp(`${skipVariable}=(\\S+)`).exec(refused.stdout) ?? [];
-  expectDeployment(await up({ [skipVariable]: waiver }));
+  const waived = await up({ [skipVariable]: waiver });
+  expectDeployment(waived);
+  expect(waived.stdout).toContain(`warning: ${skipVariable}: has "bucket", so this deployment`);
+});
+
+it("neither repeats the step of a command, nor warns of it", async () => {
+  const finished = await up({ [stepsTakenVariable]: "true", [skipVariable]: "bucket" });
+  expectDeployment(finished);
+  expect(finished.stdout).not.toContain(skipVariable);
 });
 
 it("refuses a folder that another cluster has marked", async () => {

@@ -1,5 +1,5 @@
 import type { RunOptions } from "../../../config/base/processes";
-import { skipping } from "../../../config/base/pulumi/skippedSteps";
+import { stepsTakenVariable } from "../../../config/base/pulumi/skippedSteps";
 import { migratesVariable } from "../../../migrations/steps";
 import { runChecks } from "../../health/checks/runChecks";
 import { lock } from "../../health/doctor/lock";
@@ -82,7 +82,7 @@ export async function deploy(
   // A second interrupt would kill the engine.
   const watch = new DeploymentWatch(context, plan, () => interruption.aborted || interruptEngine());
   const options: RunOptions = {
-    env: { ...process.env, [migratesVariable]: "true", ...skipping(["backup", "bucket"]) },
+    env: { ...process.env, [migratesVariable]: "true", [stepsTakenVariable]: "true" },
     onStart: (engine) => (interruptEngine = () => engine.kill("SIGINT")),
     onOutput: (text) => {
       watch.steps.read(text);
