@@ -3,6 +3,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { isStopped, stoppedAnnotation } from "../../config/model/apps/stopped";
 import { templatesName, fileKey, filesName, programSecret } from "../../config/model/apps/names";
 import type { App } from "../../config/model/apps/apps";
+import { containersOf } from "../../config/model/apps/containers";
+import { lostPlaceOf } from "../../config/model/backups/databaseServers";
 import { modelKeySecret, secretsOf } from "../../config/model/apps/secrets";
 import type { Settings } from "../../config/sections/settings";
 import { smtpSecret } from "../../config/sections/smtp";
@@ -110,8 +112,9 @@ export function appConfiguration(
       Object.values(part?.secrets ?? {}).map((ref) => ref.name),
     ),
   ]);
-  // Each run of a job reads the current values.
-  const isReloaded = reloaded.size > 0 && app.schedule === undefined;
+  // Each run of a job reads the current values. Reloader would not wait for the dump of a database on no volume.
+  const hasLostDatabase = containersOf(app).some((container) => lostPlaceOf(app, container));
+  const isReloaded = reloaded.size > 0 && app.schedule === undefined && !hasLostDatabase;
 
   // Without the random text, a short secret could be guessed by its digest. No variable has a hyphen in its name.
   const salt = hasSecrets ? randomText("digest-salt", 32) : pulumi.output("");

@@ -8,12 +8,13 @@ import { RunError } from "../../config/base/pulumi/runError";
 import { warn } from "../../config/problems/wording";
 import { replacedNode } from "../../config/base/pulumi/replaceRun";
 import { deployedResources } from "../../config/base/pulumi/stackState";
-import { dumpErrors } from "../gate/dumpGuard";
+import { dumpErrors, dumpErrorsAtStart } from "../gate/dumpGuard";
 import { providerComponents } from "../kubernetes/unregisteredObjects";
 import { stopsForMigration, unreadableStateErrors } from "../run/migration";
 import { driverRemovalErrors } from "./csiDriver";
 import { hasInternals, watchDeclarations } from "./declarations";
 import { detailsOf } from "./details";
+import { runScope } from "./engineScope";
 import { Comparison } from "./findings";
 
 /*
@@ -79,8 +80,12 @@ function startGuard(monitor: Monitor): void {
       }
     },
   );
+  let atStart: Promise<Errors> | undefined;
   const checkRenames = (): Promise<void> =>
-    (next ??= check((comparison) => comparison.renames(false, undecided)));
+    (next ??= check(async (comparison) => [
+      ...comparison.renames(false, undecided),
+      ...(await (atStart ??= dumpErrorsAtStart(runScope))),
+    ]));
 
   const [register, signal] = [
     monitor.registerResource.bind(monitor),

@@ -18,8 +18,8 @@ import {
   type RunningDatabase,
   runningDatabasesIn,
 } from "../../config/deployed/apps/lostDatabases";
-import { Connection } from "../kubernetes/connection";
-import { findObject } from "../kubernetes/lostRequests";
+import { Connection, ignoreNotFound } from "../kubernetes/connection";
+import { findObject, untilAnswered } from "../kubernetes/lostRequests";
 import { stopsNode } from "./restarts";
 import { report, resourceHook } from "../run/hooks";
 
@@ -30,6 +30,8 @@ import { report, resourceHook } from "../run/hooks";
 
 const configMapType = `${resourceType.app}$kubernetes:core/v1:ConfigMap`;
 const providerType = `${resourceType.hybridCluster}$${resourceType.kubernetesProvider}`;
+const machineTypes: readonly string[] = [resourceType.server, resourceType.homeVm];
+const reloadKey = "secret.reloader.stakater.com/reload";
 
 const outputsIn = (state: JsonObject, type: string): readonly JsonObject[] =>
   Object.keys(state)
@@ -37,6 +39,11 @@ const outputsIn = (state: JsonObject, type: string): readonly JsonObject[] =>
     .map((urn) => objectAt(state[urn], "outputs"));
 
 const namespaceOf = (object: JsonObject): string => textAt(object, "metadata", "namespace");
+
+const appsAmong = (state: JsonObject, urns: readonly string[]): readonly string[] =>
+  urns
+    .filter((urn) => typesOfUrn(urn).endsWith(appDeploymentType))
+    .map((urn) => namespaceOf(objectAt(state[urn], "outputs")));
 
 /** As they were before this run. */
 const configMapsOf = (state: JsonObject, app: string): readonly JsonObject[] =>
@@ -49,22 +56,30 @@ const appsAtRisk = (state: JsonObject): readonly string[] =>
     return lostDatabasesIn(app, pod, configMapsOf(state, app)).length > 0 ? app : [];
   });
 
+async function forEachApp(
+  state: JsonObject,
+  apps: readonly string[],
+  work: (api: Connection, app: string) => Promise<unknown>,
+): Promise<void> {
+  for (const provider of apps.length > 0 ? outputsIn(state, providerType) : []) {
+    const api = Connection.fromKubeconfig(textAt(provider, "kubeconfig"));
+    try {
+      for (const app of mayConnectTo(api.server) ? apps : []) await work(api, app);
+    } finally {
+      api.close();
+    }
+  }
+}
+
 async function runningDatabases(
   state: JsonObject,
   apps: readonly string[],
 ): Promise<readonly RunningDatabase[]> {
   const found: RunningDatabase[] = [];
-  for (const provider of apps.length > 0 ? outputsIn(state, providerType) : []) {
-    const api = Connection.fromKubeconfig(textAt(provider, "kubeconfig"));
-    try {
-      for (const app of mayConnectTo(api.server) ? apps : []) {
-        const pods = objectsAt(await findObject(api, `/api/v1/namespaces/${app}/pods`), "items");
-        found.push(...pods.flatMap((pod) => runningDatabasesIn(pod, configMapsOf(state, app))));
-      }
-    } finally {
-      api.close();
-    }
-  }
+  await forEachApp(state, apps, async (api, app) => {
+    const pods = objectsAt(await findObject(api, `/api/v1/namespaces/${app}/pods`), "items");
+    found.push(...pods.flatMap((pod) => runningDatabasesIn(pod, configMapsOf(state, app))));
+  });
   return found;
 }
 
@@ -101,19 +116,65 @@ export async function guardNodeUpdate(
   if (stopsNode(typeOfUrn(urn), oldInputs, newInputs)) await guardRestarts({ nodes: [node] });
 }
 
+const errorsOf = (restarts: Restarts): Promise<readonly string[]> =>
+  guardRestarts(restarts).then(
+    () => [],
+    (error: unknown) => [messageOf(error)],
+  );
+
+/** The program declares these Deployments without Reloader's annotation, but changes their Secrets before them. */
+async function stopReloads(state: JsonObject, atRisk: readonly string[]): Promise<void> {
+  const apps = outputsIn(state, appDeploymentType)
+    .filter((deployment) => textAt(deployment, "metadata", "annotations", reloadKey) !== "")
+    .map(namespaceOf)
+    .filter((app) => atRisk.includes(app));
+  await forEachApp(state, apps, (api, app) =>
+    untilAnswered(() =>
+      api.ask({
+        method: "PATCH",
+        path: `/apis/apps/v1/namespaces/${app}/deployments/${app}`,
+        contentType: "application/merge-patch+json",
+        body: { metadata: { annotations: { [reloadKey]: null } } },
+      }),
+    ).catch(ignoreNotFound),
+  ).catch((error: unknown) => {
+    // This deployment can be what brings the API back.
+    report(
+      `warning: ${apps.join(", ")}: a changed Secret can still restart a database on no volume: ${messageOf(error)}`,
+    );
+  });
+}
+
+interface Scope {
+  readonly isUpdate: boolean;
+  readonly replaces: (urn: string) => boolean;
+  readonly includes: (urn: string) => boolean;
+}
+
+/**
+ * Runs before the first resource changes. No hook judges a replacement, because `pulumi destroy` refuses a state with
+ * a hook for deletions.
+ */
+export async function dumpErrorsAtStart(runScope: () => Scope): Promise<readonly string[]> {
+  const state = await deployedResources();
+  const atRisk = pulumi.runtime.isDryRun() ? [] : appsAtRisk(state);
+  if (atRisk.length === 0 || !runScope().isUpdate) return [];
+  await stopReloads(state, atRisk);
+  const { replaces, includes } = runScope();
+  const replaced = Object.keys(state).filter((urn) => replaces(urn) && includes(urn));
+  // A new provider replaces all of its objects.
+  const isAll = replaced.some((urn) => typesOfUrn(urn).endsWith(providerType));
+  const nodes = replaced.filter((urn) => machineTypes.includes(typeOfUrn(urn))).map(nameOfUrn);
+  return errorsOf({ apps: isAll ? atRisk : appsAmong(state, replaced), nodes });
+}
+
 /** Judges the end of the program, which alone shows a removed application or node. @param missing the URNs that the run deletes next */
 export async function dumpErrors(missing: readonly string[]): Promise<readonly string[]> {
   const state = await deployedResources();
   const isClusterRemoved = missing.some((urn) => typesOfUrn(urn).endsWith(providerType));
   if (pulumi.runtime.isDryRun() || isClusterRemoved) return [];
-  const apps = missing
-    .filter((urn) => typesOfUrn(urn).endsWith(appDeploymentType))
-    .map((urn) => namespaceOf(objectAt(state[urn], "outputs")));
   const nodes = missing
     .filter((urn) => typeOfUrn(urn) === resourceType.configurationApply)
     .map(nameOfUrn);
-  return guardRestarts({ apps, nodes }).then(
-    () => [],
-    (error: unknown) => [messageOf(error)],
-  );
+  return errorsOf({ apps: appsAmong(state, missing), nodes });
 }

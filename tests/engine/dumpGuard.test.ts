@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
+import { type JsonObject, textAt } from "../../config/base/json";
 import { restoreVariable } from "../../config/base/pulumi/restoreRun";
 import type { ExportedState } from "../../config/base/pulumi/state";
 import { EngineProject, type Finished } from "../support/engine";
@@ -23,8 +24,12 @@ function deployed(): unknown {
   return checkpoint.latest.resources.find(({ type }) => type.endsWith(":Deployment"))?.inputs;
 }
 
-const up = (keys: object | null, variables: NodeJS.ProcessEnv = {}): Promise<Finished> =>
-  project.pulumi(["up", "--yes", "--skip-preview", "--stack", "test"], {
+const up = (
+  keys: object | null,
+  variables: NodeJS.ProcessEnv = {},
+  options: readonly string[] = [],
+): Promise<Finished> =>
+  project.pulumi(["up", "--yes", "--skip-preview", "--stack", "test", ...options], {
     TEST_KUBECONFIG: cluster.kubeconfig,
     TEST_APP: JSON.stringify(keys),
     ...variables,
@@ -66,6 +71,35 @@ it.each<[string, object | null]>([
   expect(deployed()).not.toEqual(before);
 });
 
+it("stops before a replacement until a dump is confirmed", async () => {
+  const replace = ["--replace", "**:Deployment::db-server"];
+  const { code, stdout } = await up({}, {}, replace);
+  expect(stdout).toContain(lossOf("this deployment"));
+  expect([code === 0, /\n\s+at |deleting original/.test(stdout)]).toEqual([false, false]);
+  cluster.set(databasePodPath, confirmedAgo(0));
+  expect(await accepts({}, {}, replace)).toContain("1 replaced");
+});
+
+it("takes the pod from Reloader before a Secret changes, and leaves its template", async () => {
+  const live = "/apis/apps/v1/namespaces/db/deployments/db";
+  const reload = ["metadata", "annotations", "secret.reloader.stakater.com/reload"];
+  cluster.set(databasePodPath, confirmedAgo(0));
+  await accepts({ smtp: true }, { TEST_RELOADED: "true" });
+  const before = deployed() as JsonObject;
+  cluster.set(live, before);
+  cluster.set(databasePodPath, confirmedAgo(70));
+  // The refused fix has already replaced the Secret.
+  const { stdout } = await up({ smtp: true, ...scratch }, { TEST_PASSWORD: "new" });
+  expect(stdout).toContain(lossOf("this deployment"));
+  expect(textAt(cluster.objects.get(live), ...reload)).toBe("");
+  await accepts({ smtp: true }, { TEST_PASSWORD: "newer" });
+  expect(deployed()).not.toHaveProperty(reload);
+  expect(deployed()).toHaveProperty("spec", before["spec"]);
+  cluster.set(databasePodPath, confirmedAgo(0));
+  await accepts({ smtp: true, ...scratch });
+  expect(deployed()).toHaveProperty(reload, "smtp-credentials");
+});
+
 it("names the database in a restore, and goes on", async () => {
   expect(await accepts(scratch, { [restoreVariable]: "true" })).toContain("is on no volume");
 });
@@ -73,6 +107,7 @@ it("names the database in a restore, and goes on", async () => {
 it("refuses the application, and starts its fix with the dump", async () => {
   const { code, stdout } = await up({}, { TEST_CHECKS: "true" });
   expect(stdout).toMatch(/App\("db"\)\.volumes: .*\n *fix: if it runs, save its data first/);
+  expect(stdout).toMatch(/app shell db --stack test .*<export\/test\/db\.dump/);
   expect([code === 0, stdout]).toEqual([
     false,
     expect.stringContaining("databases-are-on-volumes"),
