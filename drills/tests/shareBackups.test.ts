@@ -1,21 +1,25 @@
 import { execFileSync } from "node:child_process";
 import {
+  chmodSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   writeFileSync,
 } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { compareScript, restoreScript } from "../../components/apps/backupScripts";
-import { claimBackupScript } from "../../components/backup/claims/podScripts";
+import { claimBackupScript, otherUserCode } from "../../components/backup/claims/podScripts";
 import { expiredSnapshots } from "../../components/backup/retention";
+import { sqliteStamp } from "../../components/backup/snapshotScripts";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../config/base/json";
 import { run } from "../../config/base/processes";
 import { root } from "../../config/base/root";
+import { liveDatabasesMark } from "../../config/model/cluster/claimBackups";
 import { eitherSkips, skipPatterns } from "../../config/model/storage/skipPatterns";
 
 /*
@@ -49,8 +53,15 @@ function nas() {
   const shell = (script: string, variables = {}) => {
     rmSync(`${top}/tmp`, { recursive: true });
     mkdirSync(`${top}/tmp`);
-    const moved = script.replaceAll(/\/(tmp|volumes)\b/g, `${top}/$1`);
-    return run("busybox", ["sh", "-c", moved], { env: { ...env, ...variables } });
+    const moved = script
+      .replaceAll("/dev/termination-log", "/tmp/termination-log")
+      .replaceAll(/\/(tmp|volumes)\b/g, `${top}/$1`);
+    // An NFS server that does not trust root checks its permissions too.
+    const squashed =
+      process.getuid?.() === 0 ? ["--bounding-set=-dac_override,-dac_read_search"] : [];
+    return run("/usr/bin/setpriv", [...squashed, "busybox", "sh", "-c", moved], {
+      env: { ...env, ...variables },
+    });
   };
   const write = (...names: readonly string[]): void => {
     for (const name of names) {
@@ -96,6 +107,61 @@ it.each([
   await replace();
   write(...marks, "documents/welcome");
   await backUp();
+  await backUp();
+  expect(await expired()).toEqual([0]);
+});
+
+it("lets the backups of an export without marks expire while its files rotate", async () => {
+  const { share, write, backUp, expired } = nas();
+  write("dumps/0");
+  for (const day of [1, 2, 3, 4]) {
+    await sleep(1_000);
+    write(`dumps/${day}`);
+    rmSync(`${share}/dumps/${day - 2}`, { force: true });
+    await backUp();
+  }
+  expect(await expired()).toEqual([0, 1]);
+});
+
+it("takes an older copy of an export for another disk", async () => {
+  const { share, write, backUp, expired } = nas();
+  write("../../copy/letter");
+  await sleep(1_000);
+  write("letter", "photo");
+  await backUp();
+  rmSync(share, { recursive: true });
+  renameSync(path.join(share, "../../copy"), share);
+  await backUp();
+  await backUp();
+  expect(await expired()).toEqual([]);
+});
+
+it("leaves private files to another user, and else names one with the fix", async () => {
+  const { share, write, shell, backUp, snapshots } = nas();
+  write("letter", "media/film", "cloud/secret");
+  const variables = { NEEDS_ALL: "true", SKIPS: skipPatterns(["media"], []) };
+  chmodSync(`${share}/media/film`, 0);
+  await backUp(variables);
+  chmodSync(`${share}/cloud/secret`, 0);
+  expect((await shell(claimBackupScript, variables)).code).toBe(otherUserCode);
+  expect((await shell(claimBackupScript, { FINDS_USER: "true" })).code).toBe(otherUserCode);
+  expect(await snapshots()).toHaveLength(1);
+  const { code, stdout } = await shell(claimBackupScript, { SKIPS: variables.SKIPS });
+  expect(code).toBe(3);
+  expect(stdout).toContain("such as cloud/secret. Fix: export the share with no_root_squash");
+});
+
+it("names the label that accepts a database without a copy, after which backups expire", async () => {
+  const { share, write, shell, backUp, expired } = nas();
+  write("../.copies/failed");
+  writeFileSync(`${share}/db`, "SQLite format 3\0");
+  const script = `touch -d 2000-01-01 ${sqliteStamp}\n${claimBackupScript}`;
+  const { code, stdout } = await shell(script);
+  expect(code).toBe(1);
+  expect(stdout).toContain(
+    `kubectl label pvc/shared-0 --namespace shares ${liveDatabasesMark}=true`,
+  );
+  expect(await shell(script, { ACCEPTS_LIVE: "true" })).toMatchObject({ code: 0 });
   await backUp();
   expect(await expired()).toEqual([0]);
 });

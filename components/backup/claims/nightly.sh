@@ -4,6 +4,8 @@
 # admit <namespace>: gives it its login. A patch that creates is the only way to limit the right to one name.
 # follow <path of a pod>: returns its exit code, and prints why it failed. One that outlasts the wait goes on alone.
 # run_pod <namespace> <item>: the same for a new pod, which starts after that of an earlier run.
+# run_as_owner <namespace> <item> <user> <group>: the same as the user that a pod has found. Root reads a whole share only
+#   if that user cannot, and root can: otherwise the NFS server may not trust root, which could then restore nothing.
 # report <item> <reason for a failure>: records the result, and prints it.
 # tidy: deletes the pods that an earlier run has left, and stops the reports of what is gone from counting as failures.
 
@@ -75,6 +77,17 @@ run_pod() {
   rm "$mark"
   return $code
 }
+run_as_owner() {
+  local owner="{user: $3, group: $4}" tries=() try reason code
+  [ "$3" != 0 ] || owner='{}'
+  [ "$1" != __SHARES_NAMESPACE__ ] || tries=("$owner + {needsAll: true}" "{user: 0, group: 0, needsAll: true}")
+  for try in "${tries[@]}" "$owner + {needsAll: false}"; do
+    reason=$(run_pod "$1" "$(jq -c ". + $try" <<<"$2")"); code=$?
+    [ $code = __OTHER_USER_CODE__ ] || break
+  done
+  echo "$reason"
+  return $code
+}
 report() {
   local entry
   entry=$(jq -c --arg reason "$2" --slurpfile reports reports.json '
@@ -91,9 +104,8 @@ back_up() {
     reason=$(cat "refused/$1"; jq -r '.problem // empty' <<<"$item")
     if [ -z "$reason" ]; then
       reason=$(run_pod "$1" "$item"); code=$?
-      if [[ $code = __OTHER_USER_CODE__ && $reason =~ ^([1-9][0-9]*):([0-9]+)$ ]]; then
-        item=$(jq -c ". + {user: ${BASH_REMATCH[1]}, group: ${BASH_REMATCH[2]}}" <<<"$item")
-        reason=$(run_pod "$1" "$item"); code=$?
+      if [[ $code = __OTHER_USER_CODE__ && $reason =~ ^(0|[1-9][0-9]*):([0-9]+)$ ]]; then
+        reason=$(run_as_owner "$1" "$item" "${BASH_REMATCH[@]:1}"); code=$?
       fi
       if [ $code = __GOES_ON_CODE__ ]; then
         echo "$1/$(jq -r .name <<<"$item"): its backup goes on. 'hybrid status' shows the progress"

@@ -2,6 +2,7 @@ import { reportsConfigMap } from "../../../config/model/backups/reports";
 import { backupNamespace } from "../../../config/model/backups/server";
 import { fieldManager } from "../../../config/base/kubernetes/fieldManager";
 import { scriptFile } from "../../../config/base/kubernetes/scriptFile";
+import { sharesNamespace } from "../../../config/sections/sharedStorage";
 import { credentialFunctions } from "../credentials";
 import { admittedConfigMap, clientSecret } from "../names";
 import { sqliteValues } from "../sqliteCopies";
@@ -32,6 +33,7 @@ export const nightlyScript: string = scriptFile(__dirname, "nightly.sh", {
   SILENCE_SECONDS: 3_600,
   GOES_ON_CODE: 176,
   OTHER_USER_CODE: otherUserCode,
+  SHARES_NAMESPACE: sharesNamespace,
   PARALLEL_NAMESPACES: 3,
 }).trimEnd();
 

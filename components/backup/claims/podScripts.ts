@@ -4,12 +4,14 @@ import {
   optionsForCopies,
   optionsForSkips,
   reportCopies,
+  sqliteStamp,
   volumeDirectory,
 } from "../snapshotScripts";
 import { marksDirectory, systemFiles } from "../../../catalog/apps/foreignFiles";
 import { scriptFile } from "../../../config/base/kubernetes/scriptFile";
+import { liveDatabasesMark } from "../../../config/model/cluster/claimBackups";
 import { skipTag } from "../../../config/model/storage/skipPatterns";
-import { sharedStorageClass } from "../../../config/sections/sharedStorage";
+import { sharedStorageClass, sharesNamespace } from "../../../config/sections/sharedStorage";
 import { restoreMarker } from "../names";
 import {
   failedRun,
@@ -39,7 +41,7 @@ const shareFunctions = scriptFile(__dirname, "share.sh", {
 
 /** Names the disk, and adds the options of restic for a share to `$@`. */
 const addClaim = `case ,\${TAGS:-}, in
-  *,class=${sharedStorageClass},*) add_share; set -- "$@" --exclude "$volume/${marksDirectory}" \${marked:+--tag ${markedTag}} ;;
+  *,class=${sharedStorageClass},*) add_share; set -- "$@" --exclude "$volume/${marksDirectory}" \${marked:+--tag ${markedTag}} \${lineage:+--tag "$lineage"} ;;
   *) add_volume "$volume" ;;
 esac
 if [ -n "\${SKIPS:-}" ]; then
@@ -48,11 +50,20 @@ if [ -n "\${SKIPS:-}" ]; then
   set -- "$@" --tag "${skipTag}$(printf %s "$SKIPS" | base64 -w 0)"
 fi`;
 
-/** The pod asks to run again as the `<user>:<group>` in its termination message. */
+/** The pod asks to run again as another user. With `FINDS_USER`, its termination message has `<user>:<group>`. */
 export const otherUserCode = 75;
 
+const reportUnreadable = `file=$(unreadable | head -c 200)
+    case $RESTIC_REST_USERNAME,\${TAGS:-}, in
+      ${sharesNamespace},*) fix="export the share with no_root_squash, let that user read them, or give the share 'backup: false'" ;;
+      *,class=${sharedStorageClass},*) fix="let that user read them" ;;
+      *) fix="make them readable for the group of fsGroup" ;;
+    esac
+    echo "The backup lacks files that the user $(id -u) cannot read\${file:+, such as \${file#"$volume"/}}. Fix: $fix"`;
+
 /**
- * With `FINDS_USER`, no pod has told who can read the files. The marker of a restore that was given up counts for a
+ * With `FINDS_USER`, no pod has told who can read the files. With `NEEDS_ALL`, a user who cannot read them all takes
+ * no snapshot. With `ACCEPTS_LIVE`, a database without a copy is no failure. The marker of a restore that was given up counts for a
  * week. restic takes no parent that lacks one of the paths, so it would read all files again for the first copy.
  */
 export const claimBackupScript = `
@@ -60,8 +71,11 @@ volume=${volume}
 ${shareFunctions}
 if [ -n "\${FINDS_USER:-}" ]; then
   file=$(find_saved -maxdepth 3 ! -user 0 -print 2>/dev/null | head -n 1)
+  [ -n "$file" ] || file=$(unreadable)
   [ -z "$file" ] || { stat -c %u:%g "$file" >/dev/termination-log; exit ${otherUserCode}; }
 fi
+[ -z "\${NEEDS_ALL:-}" ] || [ -z "$(unreadable)" ] || exit ${otherUserCode}
+[ -z "\${ACCEPTS_LIVE:-}" ] || rm -f ${copyDirectory}/failed ${sqliteStamp}
 ${openSeries}
 set --
 ${addClaim}
@@ -76,11 +90,13 @@ if [ -e ${copyDirectory}/index ]; then
 fi
 ${takeSeriesSnapshot} "$@" --exclude ${volume}/lost+found --exclude ${volume}/${restoreMarker} ${volume} || {
   code=$?
-  [ $code != 3 ] || echo "The backup lacks files that the user $(id -u) cannot read. Fix: make them readable for the group of fsGroup"
+  if [ $code = 3 ]; then
+    ${reportUnreadable}
+  fi
   exit $code
 }
 ${checkOriginals("find_saved")}
-${reportCopies(" (docs/applications/volume-databases.md#sqlite)")}`;
+${reportCopies(` (docs/applications/volume-databases.md#sqlite). To accept such files: kubectl label pvc/$NAME --namespace $RESTIC_REST_USERNAME ${liveDatabasesMark}=true`)}`;
 
 /** Both numbers stay through a failover. A new cluster or database has others. */
 const databaseIdentity =

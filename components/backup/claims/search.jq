@@ -44,6 +44,7 @@ def writers($claim):
       | {kind: "volumes", name: $name, node: $live.spec.nodeName, tolerations: ($live // $users[0]).spec.tolerations, fsGroup: $writer.fsGroup}
       + (if ($directory // ".") == "." then {} else {$directory} end)
       + (.metadata.annotations["__SKIP_ANNOTATION__"] | if . then {skips: .} else {} end)
+      + (if .metadata.labels["__LIVE_MARK__"] == "true" then {acceptsLive: true} else {} end)
       + (if $isRoot then {user: 0, group: 0} elif ($writer.user // 0) != 0 then $writer | {user, group, groups} else {} end)
       + {problem: (
           if .spec.volumeMode == "Block" then "a block device has no files. Fix: label the claim __BACKUP_MARK__=false"

@@ -1,6 +1,7 @@
 import {
   backupMark,
   databaseLabel,
+  liveDatabasesMark,
   savedDirectoryMark,
   skippedNamespaces,
 } from "../../../config/model/cluster/claimBackups";
@@ -62,6 +63,7 @@ const [clientLabel = ""] = Object.keys(claimClientLabel);
 export const searchProgram: string = scriptFile(__dirname, "search.jq", {
   BACKUP_MARK: backupMark,
   DIRECTORY_MARK: savedDirectoryMark,
+  LIVE_MARK: liveDatabasesMark,
   SKIP_ANNOTATION: skipAnnotation,
   SHARED_STORAGE_CLASS: sharedStorageClass,
   CLIENT_LABEL: clientLabel,
@@ -101,8 +103,10 @@ export const podProgram = `
     | {uid: .claim.uid, size, class, mode, user, group, fsGroup, groups: (.groups // [] | map(tostring) | join(":"))}
     | to_entries | map(select((.value // "") != "") | "\\(.key)=\\(.value)") | join(","))}]
 | if $item.skips then (.spec.initContainers[0], .spec.containers[0]).env += [{name: "SKIPS", value: $item.skips}] else . end
+| if $item.acceptsLive then .spec.containers[0].env += [{name: "ACCEPTS_LIVE", value: "true"}] else . end
+| if $item.needsAll then .spec.containers[0].env += [{name: "NEEDS_ALL", value: "true"}] else . end
 | if $item.isTenant then .spec.priorityClassName = "${tenantBackupClass}" else . end
-| if $item.kind == "database" then .
+| if $item.kind == "database" or ($item.user == null and $item.needsAll != null) then .
   elif $item.user == null then .spec.containers[0].env += [{name: "FINDS_USER", value: "true"}]
   else .spec.securityContext += {runAsUser: $item.user, runAsGroup: ($item.group // ${nobody}), supplementalGroups: ($item.groups // [])} end
 | if $item.isTenant and $item.kind != "database" then .spec.initContainers[0] += ${JSON.stringify(copyRoom("tenant"))} else . end

@@ -10,6 +10,9 @@ import { tenantLabel } from "../../base/kubernetes/tenantLabel";
  */
 export const backupMark = "hybrid.cluster/backup";
 
+/** A label of a claim. With `true`, its backup is complete although a busy SQLite database has got no copy. */
+export const liveDatabasesMark = "hybrid.cluster/accept-live-databases";
+
 /**
  * On the claim of a share on a machine: the directory that is backed up, or `.`. It is no part of the volume's path,
  * because the kubelet would follow a link that an application puts there.

@@ -4,6 +4,7 @@ import { inTurns } from "../../../cli/backups/data/claims/holders";
 import { podProgram, podTemplates, searchProgram } from "../../../components/backup/claims/search";
 import {
   backupMark,
+  liveDatabasesMark,
   savedDirectoryMark,
   scratchGiB,
 } from "../../../config/model/cluster/claimBackups";
@@ -106,6 +107,17 @@ it("the nightly job and the commands select the same claims, at the same sites",
   expect(items.map((one) => `${textAt(one, "key")} ${textAt(one, "site")}`)).toEqual(expected);
   const found = findClaims({ namespaces, claims: objectsAt(claims), reports: [] }, settings);
   expect(found.map((one) => `${reportKeyOf(one)} ${one.site}`).sort()).toEqual(expected);
+});
+
+it("accepts the live files of a database only in a claim with that label", async () => {
+  const labels = { [liveDatabasesMark]: "true" };
+  const items = await search([claim("alice", "a", { metadata: { labels } }), claim("alice", "b")]);
+  const accepts = items.map((item) =>
+    objectsAt(objectsAt(item, "pod", "spec", "containers")[0], "env").some(
+      ({ name }) => name === "ACCEPTS_LIVE",
+    ),
+  );
+  expect(accepts).toEqual([true, false]);
 });
 
 it("takes the smallest claim first", async () => {

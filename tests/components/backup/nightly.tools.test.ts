@@ -11,7 +11,14 @@ import { claimClientLabel } from "../../../components/backup/claims/pods";
 import { podProgram, podTemplates, searchProgram } from "../../../components/backup/claims/search";
 import { clientCredentials } from "../../../components/backup/credentials";
 import { reportsOf } from "../../../config/model/backups/reports";
-import { type Json, type JsonObject, mergeJson, numberAt, textAt } from "../../../config/base/json";
+import {
+  type Json,
+  type JsonObject,
+  mergeJson,
+  numberAt,
+  objectsAt,
+  textAt,
+} from "../../../config/base/json";
 import { run } from "../../../config/base/processes";
 import { selfSigned } from "../../../simulation/certificates";
 
@@ -38,7 +45,7 @@ const ended = (exitCode: number, message: string): Json => ({
 
 type Answer = (method: string, url: string, body: Json) => readonly [number, Json];
 
-function stub() {
+function stub(namespaces = names) {
   const state = {
     reports: {
       data: { ...earlier("broken", { lastSuccess: "then" }), ...earlier("gone", { error: "old" }) },
@@ -55,11 +62,11 @@ function stub() {
         spec,
         status: { phase: "Bound" },
       });
-      return [200, { items: names.map(claim) }];
+      return [200, { items: namespaces.map(claim) }];
     }
     if (resource === "pods") return [200, { items: [] }];
     if (kind === "")
-      return [200, { items: names.map((one) => ({ metadata: { name: one, labels } })) }];
+      return [200, { items: namespaces.map((one) => ({ metadata: { name: one, labels } })) }];
     if (name === "reports") return [200, (state.reports = mergeJson(state.reports, body))];
     if (kind === "secrets") state.secrets.set(namespace, body);
     if (kind !== "pods") return [200, {}];
@@ -141,6 +148,36 @@ it("backs up the other claims when one fails, reports each, and leaves no pod", 
     clientCredentials("key", "idle").login,
   );
 });
+
+it.each([
+  ["shares", "1001:5", 1_001, ["65534 FINDS_USER", "1001 NEEDS_ALL"]],
+  ["shares", "1001:5", 0, ["65534 FINDS_USER", "1001 NEEDS_ALL", "0 NEEDS_ALL"]],
+  ["shares", "1001:5", 7, ["65534 FINDS_USER", "1001 NEEDS_ALL", "0 NEEDS_ALL", "1001"]],
+  ["shares", "0:0", 0, ["65534 FINDS_USER", "65534 NEEDS_ALL", "0 NEEDS_ALL"]],
+  ["idle", "0:0", 0, ["65534 FINDS_USER", "65534"]],
+])(
+  "in %s, with files of %s that only %d can read, tries %j",
+  async (namespace, owner, reader, expected) => {
+    const { answer } = stub([namespace]);
+    const tried: string[] = [];
+    const { code } = await runNightly((method, url, body) => {
+      if (method === "POST") {
+        const [container] = objectsAt(body, "spec", "containers");
+        const variables = objectsAt(container, "env").map((one) => textAt(one, "name"));
+        const user = numberAt(body, "spec", "securityContext", "runAsUser");
+        tried.push([user, ...variables.filter((name) => /^(FINDS|NEEDS)_/.test(name))].join(" "));
+      }
+      if (method !== "GET" || !url.includes("/pods/")) return answer(method, url, body);
+      const [user, variable] = tried.at(-1)?.split(" ") ?? [];
+      if (variable === undefined) return [200, ended(3, "lacks files")];
+      return [
+        200,
+        user === String(reader) ? { status: { phase: "Succeeded" } } : ended(otherUserCode, owner),
+      ];
+    });
+    expect([tried, code]).toEqual([expected, expected.at(-1)?.includes(" ") ? 0 : 1]);
+  },
+);
 
 describe("a backup of several days", () => {
   const key = "volumes.idle.data";
