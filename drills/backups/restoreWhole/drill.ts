@@ -69,4 +69,11 @@ export default [
       "drills/backups/restoreWhole/main.ts --update --pulumi",
     ],
   }),
+  programDrill({
+    name: "release-unsaved",
+    description:
+      "a cluster of the last release with a share, SQLite and PostgreSQL outside its volume takes the update, and loses nothing on the printed way",
+    tools: [...backupTools, "bao"],
+    programs: ["drills/backups/restoreWhole/main.ts --unsaved"],
+  }),
 ];

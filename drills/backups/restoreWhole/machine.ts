@@ -22,12 +22,13 @@ import { RestoreCommand } from "./command";
 import { differences, type Files, filesIn, fill } from "./files";
 import type { Ground } from "./home";
 
-const [name, claim, nodeName] = ["wiki", "data", `${stack}-home-0`];
+const [name, claim] = ["wiki", "data"];
+export const nodeName = `${stack}-home-0`;
 /** That of the USB stick. */
 const talosVersion = "v1.13.9";
 
 /** Gives the machine an empty disk in place of all that it has, and boots it from the USB stick. */
-function plugIn({ context }: Ground, wwid: string): void {
+export function plugIn({ context }: Ground, wwid: string): void {
   const { world, networks } = context.stage.lab;
   const host = (number: number): string => `${networks.homePrefix}.${number}`;
   const own = emptyMachine(

@@ -1,6 +1,7 @@
 import { once } from "node:events";
-import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer, type ServerOptions } from "node:https";
+import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { images } from "../../../../catalog/images";
 import { flavors, imageOf } from "../../../../components/vault/flavors";
@@ -44,6 +45,11 @@ const node = {
 /** The cluster of an earlier release has another tag. */
 const isPython = (image: string): boolean => repositoryOf(image) === repositoryOf(images.python);
 
+/** An application with this image gets Debian's PostgreSQL. */
+export const postgresImage = "postgres:17.6";
+export const postgresFiles = "/usr/lib/postgresql/*/bin/initdb";
+export const postgresPrograms = (): string => dirname(globSync(postgresFiles)[0] ?? "");
+
 /** The files of the programs of each image that really runs. The applications' image has only BusyBox. */
 export const programsOf = (image: string): Readonly<Record<string, string>> =>
   ({
@@ -53,6 +59,7 @@ export const programsOf = (image: string): Readonly<Record<string, string>> =>
     [images.age]: Object.fromEntries(
       ["age", "bash", "curl", "jq"].map((name) => [name, `/usr/bin/${name}`]),
     ),
+    [postgresImage]: { psql: `${postgresPrograms()}/psql` },
   })[image] ?? (isPython(image) ? { python3: "/usr/bin/python3" } : {});
 
 /** The containers share /dev with the machine. */
