@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { GateHooks, type GateHooksArgs } from "../../../components/gate/gateHooks";
 import { ChangeLock } from "../../../components/gate/changeLock";
@@ -302,6 +303,7 @@ describe("GateHooks", () => {
     await serve(names);
     await expect(run("cp-0", "beforeUpdate")).resolves.toBe("open");
     const next = run("cp-1", "beforeUpdate");
+    while (logged.length < 2) await sleep(10);
     expect(fail("cp-0")).toBe(false);
     await expect(next).resolves.toBe(
       "cp-1: not changed. The change of cp-0 failed; see its error in this run",

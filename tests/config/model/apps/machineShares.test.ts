@@ -233,9 +233,9 @@ describe("the objects", () => {
       claims: saved.map((one) => objectAt(one, "metadata")),
       ofGit: volumes.filter((one) => textAt(one, "metadata", "name").startsWith("gitops-")),
       specs: saved.map((one) => objectAt(one, "spec")),
-      volume: volumes
+      volumes: volumes
         .map((one) => textAt(one, "metadata", "name"))
-        .find((name) => name.startsWith("shares-")),
+        .filter((name) => name.startsWith("shares-")),
     }));
     expect(
       before?.claims.map((one) => textAt(one, "annotations", "hybrid.cluster/directory")).sort(),
@@ -244,7 +244,7 @@ describe("the objects", () => {
     expect([after?.claims, after?.ofGit]).toEqual([before?.claims, before?.ofGit]);
     // The API server rejects the preview of a claim with another spec.
     expect(after?.specs).toEqual(before?.specs);
-    expect(after?.volume).not.toBe(before?.volume);
+    expect(after?.volumes.filter((name) => !before?.volumes.includes(name))).toHaveLength(1);
   });
 
   it("tell a later deployment that a share has moved, which leads to the restore", () => {
