@@ -111,6 +111,9 @@ const ofVolume = `"$SNAPSHOT:$source" --target "$volume" --exclude /lost+found -
 /** For a `line` of the index, and its `file`. */
 const ofCopy = `"$SNAPSHOT:${copyDirectory}/\${line%% *}" --target "\${file%/*}"`;
 
+/** Also deletes what the copy of a data directory lacks. PostgreSQL would replay a later WAL file. */
+const ofExactCopy = `${ofCopy} --include "$(literal "/\${file##*/}")" --delete`;
+
 /** Writes what a restore would do to /tmp/plan. */
 const plan = (options: string): string =>
   `restic restore --no-lock ${options} --dry-run --verbose=2 </dev/null >/tmp/plan`;
@@ -124,7 +127,7 @@ const findDifferences = `set --
     file=\${line#* }
     for suffix in '' ${journals}; do set -- "$@" --exclude "$(literal "\${file#"$volume"}$suffix")"; done
     [ -e "$file" ] || { printf '%s\\n' "$file" >>/tmp/missing; continue; }
-    ${plan(`${ofCopy} --include "$(literal "/\${file##*/}")" --delete`)}
+    ${plan(ofExactCopy)}
     missing_in "\${file%/*}" >>/tmp/missing
     if [ -s "$file-wal" ] || grep -qE '^(updated|deleted) ' /tmp/plan; then
       printf 'updated %s with size unknown\\n' "\${file#"$volume"}" >>/tmp/differences
@@ -270,12 +273,12 @@ const markVolume = `marker=$volume/${restoreMarker} earlier= restore=\${RESTORE:
         refuse "The top of the volume \${volume##*/} is full, or not writable" ;;
   esac`;
 
-/** With `--delete`, the restore of the volume has removed the originals. */
+/** The originals can still exist: restic deletes nothing in a volume whose snapshot has only copies. */
 const placeCopies = (download: string): string => `while IFS= read -r line; do
     file=\${line#* }
     if [ "$mode" = keep ] && stays "$file"; then continue; fi
     for suffix in ${journals}; do rm -f "$file$suffix"; done
-    ${download} restore ${ofCopy}
+    ${download} restore ${ofExactCopy}
   done </tmp/copies`;
 
 /** Only root and the owner may do this. Go has the bits setuid, setgid and sticky at 23, 22 and 20. */

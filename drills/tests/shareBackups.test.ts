@@ -254,6 +254,17 @@ it("replaces nothing in a media library that is newer than the backup, not even 
   ).toEqual(["films/new", "films/db", "../.copies/sqlite-1/db"]);
 });
 
+it("leaves no later file in a data directory that is all that its volume has", async () => {
+  const { share, write, backUp, shell, snapshots } = nas();
+  write("pgdata/pg_wal/1", "../.copies/postgres-0/pgdata/pg_wal/1");
+  writeFileSync(`${share}/../.copies/index`, `postgres-0 ${share}/pgdata\n`);
+  await backUp();
+  write("pgdata/pg_wal/2");
+  const variables = { SNAPSHOT: textAt((await snapshots())[0], "id"), OVERWRITE: "always" };
+  expect(await shell(restoreScript, variables)).toMatchObject({ code: 0 });
+  expect(readdirSync(`${share}/pgdata/pg_wal`)).toEqual(["1"]);
+});
+
 describe("a directory that stays in the backup of a share whose top is a media library", () => {
   const SKIPS = skipPatterns(["."], ["documents"]);
 
