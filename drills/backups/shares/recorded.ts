@@ -59,7 +59,8 @@ export const recorded: Drill<RealNodeStage> = {
     const recording = recordedBy("0.6.0");
     for (const { app, claim, top, folder } of savedWith(newDisk)) {
       await upload(`${recording}/bucket/${folder}`, folder, endpoint);
-      await onNode(context, `mkdir -p ${top}; rm -rf ${top}/*`);
+      // If an earlier scenario has deleted the directory, the kubelet creates it with the mode of the share.
+      await onNode(context, `rm -rf ${top}/*`);
       await hybrid(context, `app restore ${app} --volume ${claim}`);
       const saved = readFileSync(`${recording}/${app}.txt`, "utf8");
       context.check(
