@@ -126,7 +126,7 @@ class Family {
 
   public async followPrintedWay(finding: Typed): Promise<void> {
     const { context } = this.ground;
-    const save = printed(finding, /(\(set -C; .*\))$/m);
+    const save = printed(finding, /(\(umask 077; .*\))$/m);
     requireEnd(context, await this.#shell(save), 0);
     requireEnd(context, await this.#shell(printed(finding, /(hybrid app dump-saved .*)$/m)), 0);
     const pod = await this.database.pod();
