@@ -1,3 +1,4 @@
+import { worksWithoutTunnels } from "../../../components/talos/vxlanRule";
 import type { PlannedFeature } from "../../../config/model/features/plan";
 import {
   deepEqual,
@@ -149,15 +150,19 @@ const explainImpact = (impact: string, members: readonly string[]): string =>
     .replaceAll("pods unmanaged", "pods run, but cannot be changed");
 
 /** The stack output `survival` has only the failures of the cluster's own parts. */
-const discoveryImpact = ({ nodes, cluster }: Settings): readonly string[] =>
-  nodes.length === 1
+const discoveryImpact = (settings: Settings): readonly string[] =>
+  settings.nodes.length === 1
     ? []
     : [
         "if the discovery service fails (docs/operate/network.md#discovery-service):",
         "  tunnels stay, but a node is CUT OFF if it restarts",
         "  if only some nodes lose the service, they are CUT OFF after 15 to 30 minutes",
-        ...(cluster.allowDownPeerBypass
+        ...(settings.cluster.allowDownPeerBypass
           ? ["  in its LAN, such a node reconnects unencrypted after 5 minutes"]
+          : []),
+        ...(worksWithoutTunnels(settings) &&
+        settings.nodes.filter(({ site }) => site === "home").length > 1
+          ? ["  nodes at home that restart together reconnect unencrypted"]
           : []),
         "  when a long outage of the service or the internet ends, all tunnels can drop for a minute",
       ];

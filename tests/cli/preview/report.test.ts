@@ -2,8 +2,10 @@ import { parse } from "yaml";
 import { readEvents } from "../../../cli/deploy/preview/events";
 import { previewReport } from "../../../cli/deploy/preview/report";
 import { failureImpactSummary } from "../../../config/model/cluster/failureImpact";
+import { parseSettings } from "../../../config/stackSettings";
 import { offerLine } from "../../../policies/engine/stackFileLine";
 import { toAllow } from "../../policies/permissions";
+import { exampleText } from "../../support/examples";
 import { settings } from "../../support/settings";
 
 const stack = "urn:pulumi:prod::hybrid::";
@@ -309,6 +311,20 @@ it("prints the failure impact of the discovery service", () => {
   expect(previewReport("prod", events, {}, [], settings())).toMatch(
     /if the discovery service fails.*\n.*CUT OFF if it restarts\n.*some nodes.*\n.*all tunnels can drop/,
   );
+});
+
+it.each([
+  ["home", true],
+  ["entry", true],
+  ["hybrid", false],
+  ["one-vm", false],
+])("in the shape %s, says that nodes at home reconnect unencrypted: %s", (shape, isSaid) => {
+  const cluster = parseSettings(exampleText(shape));
+  const outputs = { survival: failureImpactSummary(cluster) };
+  const metadata = { type: "pulumi:pulumi:Stack", new: { outputs } };
+  const events = eventsOf([step("same", nodeType, "cp-0"), { resOutputsEvent: { metadata } }]);
+  const report = previewReport("prod", events, {}, [], cluster);
+  expect(report.includes("restart together reconnect unencrypted")).toBe(isSaid);
 });
 
 it("counts the allowance of an application as its change, and any other as one of the storage", () => {
