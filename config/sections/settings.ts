@@ -68,7 +68,7 @@ const cluster = z.strictObject({
     .boolean()
     .default(false)
     .describe(
-      "Whether nodes send traffic unencrypted while the KubeSpan connection to a peer is down. Otherwise they drop it. In a cluster without a VPS, the default is `true`.",
+      "Whether nodes send traffic unencrypted while the KubeSpan connection to a peer is down. Otherwise they drop it. Traffic to a peer that a node has not discovered is unencrypted with either value. In a cluster without a VPS, the default is `true`.",
     ),
   discoveryEndpoint: httpsUrl
     .optional()
