@@ -106,7 +106,30 @@ for volume in ${volumeDirectory}/*; do
 done
 `;
 
-const ofVolume = `"$SNAPSHOT:$source" --target "$volume" --exclude /lost+found --exclude /${restoreMarker} --exclude /${marksDirectory}`;
+const ownEntries = `--exclude /lost+found --exclude /${restoreMarker} --exclude /${marksDirectory}`;
+
+const ofVolume = `"$SNAPSHOT:$source" --target "$volume" ${ownEntries}`;
+
+/**
+ * restic deletes nothing if it restores nothing, as from a snapshot that has only copies. This then runs a command for
+ * each `item` at the top of the volume that has no copy, and that the options in `$@` do not exclude.
+ */
+const forEachLeftover = (command: string): string => `is_selected() {
+    selected=0
+    for option in ${ownEntries} "$@"; do
+      case $item/ in \${option#!}/*) case $option in '!'*) selected=0 ;; *) selected=1 ;; esac ;; esac
+    done
+    return $selected
+  }
+  restic ls --no-lock --json "$SNAPSHOT" "$source" </dev/null >/tmp/listing
+  jq -r --arg top "$source" 'select(.path and .path != $top) | "/" + .name' /tmp/listing >/tmp/entries
+  restores_any=
+  while [ -z "$restores_any" ] && IFS= read -r item; do ! is_selected "$@" || restores_any=1; done </tmp/entries
+  [ -n "$restores_any" ] || for entry in "$volume"/* "$volume"/.[!.]* "$volume"/..?*; do
+    item=\${entry#"$volume"}
+    exists "$entry" && is_selected "$@" && ! cut -d ' ' -f 2- /tmp/copies | grep -qxF -- "$entry" || continue
+    ${command}
+  done`;
 
 /** For a `line` of the index, and its `file`. */
 const ofCopy = `"$SNAPSHOT:${copyDirectory}/\${line%% *}" --target "\${file%/*}"`;
@@ -138,6 +161,7 @@ const findDifferences = `set --
   grep -E '^(updated|deleted) ' /tmp/plan >>/tmp/differences || [ $? = 1 ]`;
 
 const compareVolumes = forEachVolume(`${findDifferences}
+  ${forEachLeftover(`printf 'deleted %s\\n' "$item" >>/tmp/differences`)}
   echo "differs $(wc -l </tmp/differences) \${volume##*/}"
   head -n 10 /tmp/differences`);
 
@@ -247,7 +271,8 @@ const markVolume = `marker=$volume/${restoreMarker} earlier= restore=\${RESTORE:
       set -- "$@" --delete
       ${keepMountPoints}
       echo "$restore $SNAPSHOT $mode" | dd of="$marker" conv=fsync 2>/dev/null ||
-        echo "The top of the volume \${volume##*/} is not writable, so it gets no marker" ;;
+        echo "The top of the volume \${volume##*/} is not writable, so it gets no marker"
+      ${forEachLeftover('rm -rf "$entry"')} ;;
     *" $SNAPSHOT fill" | *" $SNAPSHOT replace") mode=fill ;;
     *" replace") refuse "The restore of another backup has replaced a part of the volume \${volume##*/}. Fix: add --replace" ;;
     *)
@@ -273,7 +298,7 @@ const markVolume = `marker=$volume/${restoreMarker} earlier= restore=\${RESTORE:
         refuse "The top of the volume \${volume##*/} is full, or not writable" ;;
   esac`;
 
-/** The originals can still exist: restic deletes nothing in a volume whose snapshot has only copies. */
+/** The originals still exist in a volume whose snapshot has only copies. */
 const placeCopies = (download: string): string => `while IFS= read -r line; do
     file=\${line#* }
     if [ "$mode" = keep ] && stays "$file"; then continue; fi

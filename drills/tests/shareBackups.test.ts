@@ -265,6 +265,31 @@ it("leaves no later file in a data directory that is all that its volume has", a
   expect(readdirSync(`${share}/pgdata/pg_wal`)).toEqual(["1"]);
 });
 
+it.each([
+  ["a library", skipPatterns(["my $HOME [films]*", "a\\b/films"], []), []],
+  ["the rest of the share", skipPatterns(["."], ["db", "later", ".later"]), ["two\nlines"]],
+])("deletes later files, but not %s, if the backup has only a copy", async (_, SKIPS, more) => {
+  const { share, write, backUp, shell, snapshots } = nas();
+  write("db", "../.copies/sqlite-0/db", "my $HOME [films]*/film");
+  writeFileSync(`${share}/../.copies/index`, `sqlite-0 ${share}/db\n`);
+  // The library was in the backup then.
+  await backUp();
+  const kept = ["my $HOME [films]*/new", "a\\b/films/film", ".hybrid-share/files", ...more];
+  write(...kept, "later/file", ".later");
+  const variables = { SNAPSHOT: textAt((await snapshots())[0], "id"), SKIPS };
+  const left = (): readonly string[] =>
+    ["db", ...kept, "later", ".later"].filter((name) => existsSync(`${share}/${name}`));
+  expect((await shell(compareScript, variables)).stdout).toMatch(/^differs 3 .*\/later\n/s);
+  expect(await shell(restoreScript, { ...variables, OVERWRITE: "never" })).toMatchObject({
+    code: 0,
+  });
+  expect(left()).toEqual(["db", ...kept, "later", ".later"]);
+  expect(await shell(restoreScript, { ...variables, OVERWRITE: "always" })).toMatchObject({
+    code: 0,
+  });
+  expect(left()).toEqual(["db", ...kept]);
+});
+
 describe("a directory that stays in the backup of a share whose top is a media library", () => {
   const SKIPS = skipPatterns(["."], ["documents"]);
 

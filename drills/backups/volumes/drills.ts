@@ -16,7 +16,7 @@ import { commands, type Context, filesOf, pages, write } from "./owner";
 import { recorded } from "./recorded";
 import { kindsOfDamage, stepsOfRepair } from "./repairs";
 import { loneKey, secondKey } from "./secondKey";
-import { sqliteOfApp, sqliteOfClaim } from "./sqlite";
+import { sqliteAlone, sqliteOfApp, sqliteOfClaim } from "./sqlite";
 import type { Typing, VolumeStage } from "./stage";
 import { successors } from "./successors";
 import { noAnswer, sweeps, unreadableTime } from "./sweep";
@@ -122,6 +122,7 @@ export const drills = [
   consistency,
   onePass,
   stall,
+  sqliteAlone,
   ...(options.soak ? [interruptions] : []),
 ];
 

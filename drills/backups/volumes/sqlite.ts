@@ -119,6 +119,28 @@ export const sqliteOfApp: Drill<VolumeStage> = {
   },
 };
 
+export const sqliteAlone: Drill<VolumeStage> = {
+  name: "SQLite alone on its volume",
+  description: "--replace deletes later files although the backup has nothing but a copy",
+  run: async (context) => {
+    const { backUp, restore } = commands(context, app);
+    const names = (): readonly string[] =>
+      readdirSync(volume).filter((name) => name !== "lost+found");
+    await startAfresh();
+    await loseFiles();
+    await addClosed(`${volume}/store`);
+    await giveTo(1000, `${volume}/store`);
+    await backUp();
+    await write(`${volume}/later`, "file", "newer than the backup");
+    const output = await restore(0);
+    context.check("a restore names them", /new +\/later/.test(output) || output, true);
+    context.check("and keeps them", names(), ["later", "store"]);
+    await restore(0, ["--replace"]);
+    context.check("files after --replace", names(), ["store"]);
+    context.check("the database", (await readAccounts(`${volume}/store`)).state, consistent);
+  },
+};
+
 let pods = 0;
 
 /** Runs the containers of the pod that backs up a claim, as root, with the login of the application. */
