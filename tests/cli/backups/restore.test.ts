@@ -218,14 +218,23 @@ describe("hybrid app restore", () => {
     ]);
   });
 
-  it("names a database on no volume in the pod that it stops, and goes on", async () => {
+  it.each([
+    ["goes on in a script", undefined, ""],
+    ["goes on after a yes", [true], ""],
+    ["leaves the pod running after a no", [false], "cancelled; nothing was changed"],
+  ])("names a database on no volume in the pod that it stops, and %s", async (_, answers, end) => {
     const cluster = await BackupCluster.start(sections);
     const labels = { "app.kubernetes.io/name": "wiki" };
     cluster.api.set("/api/v1/namespaces/wiki/pods/wiki-1", databasePod(""), {
       metadata: { labels },
     });
-    const { output, error } = await restored({ cluster });
-    expect([error, output]).toEqual(["", expect.stringMatching(/'db', in .* is on no volume/)]);
+    const { output, error } = await restored({
+      cluster,
+      options: all,
+      ...(answers && { answers }),
+    });
+    expect(output).toMatch(/'db', in .* is on no volume.*\n.*pg_dumpall/);
+    expect([error, cluster.api.changes.includes("PATCH deployments/wiki")]).toEqual([end, !end]);
   });
 
   it("restores for a script only the missing files, and names the rest", async () => {

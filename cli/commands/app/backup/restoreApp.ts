@@ -169,7 +169,13 @@ async function restore(
   const holders = restorable(name, { holders: [...own, ...others.holders], failures }, needsAll);
   for (const cause of needsNoOthers ? [] : failures)
     log(`warning: a database or a bucket of ${name} may be left out: ${cause}`);
-  for (const line of await databaseRisks(invocation, { apps: [name] })) log(line);
+  const risks = await databaseRisks(invocation, { apps: [name] });
+  for (const line of risks) log(line);
+  // The question about newer files comes after the stop.
+  if (risks.length > 0 && terminal.isInteractive) {
+    if (!(await terminal.confirm("The restore stops that pod. Continue?")))
+      throw new Error("cancelled; nothing was changed");
+  }
   const choice = await choose(
     holders,
     { at, all, only, volume },
