@@ -1,7 +1,8 @@
 # Fails if a share has lost the files of an application. Arguments: its directories in the share. shareChecks.ts has the values.
 #
 # A share passes if it has the application's mark, or files in one of those directories, or if the application has not
-# used it yet. It then gets the mark. What cannot be read counts as files: only a certain loss holds the application.
+# used it yet. It then gets the mark. With JOINS, other applications have used it, so it needs any mark or file.
+# What cannot be read counts as files: only a certain loss holds the application.
 
 known=__KNOWN__
 cd __SHARE__ 2>/dev/null || exit 0
@@ -21,9 +22,11 @@ has_only_directories() {
   return 1
 }
 passes() {
-  if [ ! -e "$known/$SHARE" ] || has_consent empty; then return 0; fi
+  if has_consent empty; then return 0; fi
+  if [ ! -e "$known/$SHARE" ] && [ "${JOINS:-}" != true ]; then return 0; fi
   if has_consent surviving && has_files .; then return 0; fi
   ! is_restored "$@" || return 1
+  if [ ! -e "$known/$SHARE" ] && { [ -d __MARKS__ ] || has_files .; }; then return 0; fi
   for directory; do ! has_files "./$directory" || return 0; done
   has_only_directories "$@"
 }

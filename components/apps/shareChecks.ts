@@ -3,9 +3,11 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { marksDirectory, systemFiles } from "../../catalog/apps/foreignFiles";
 import { images } from "../../catalog/images";
+import { objectAt, textAt } from "../../config/base/json";
 import { containerSecurity } from "../../config/base/kubernetes/containerSecurity";
 import { scriptFile } from "../../config/base/kubernetes/scriptFile";
 import { isRestore } from "../../config/base/pulumi/restoreRun";
+import { deployedResources } from "../../config/base/pulumi/stackState";
 import type { App } from "../../config/model/apps/apps";
 import { isExternal } from "../../config/model/apps/external";
 import {
@@ -20,7 +22,7 @@ import { savedClaimName, sharedClaimName } from "../../config/model/storage/shar
 import type { AnyShare } from "../../config/sections/sharedStorage";
 import { nobody } from "../backup/claims/pods";
 import { restoreMarker } from "../backup/names";
-import { environment, memory } from "./container";
+import { memory } from "./container";
 import { escapeDollars } from "./expansion";
 import { podVolume } from "./mounts";
 import { affinityOf, chosenNodes } from "./nodes";
@@ -29,6 +31,7 @@ import { affinityOf, chosenNodes } from "./nodes";
  * Keeps an application from starting on an empty share in place of a lost one. A Job leaves the application's mark on
  * each writable share. A ConfigMap then lists these shares by their names, which outlast a disk or a server. From then
  * on, the first step of each pod refuses a listed share that has neither that mark nor the application's files.
+ * The Job of an application that joins others on a share leaves no mark while that share is empty.
  */
 
 type Container = k8s.types.input.core.v1.Container;
@@ -64,17 +67,19 @@ function writtenShares(app: App): readonly WrittenShare[] {
 
 const knownVolume = podVolume("shares");
 
-function checkOf(app: App, share: WrittenShare, more: Readonly<Record<string, string>>): Container {
+type Variables = Readonly<Record<string, pulumi.Input<string>>>;
+
+function checkOf(app: App, share: WrittenShare, more: Variables): Container {
   // An image that starts as root can use a share on which `nobody` leaves no mark, and finds no directory at first.
   const { user = app.podSecurity === "restricted" ? nobody : 0 } = app;
   const claim = savedClaimName(share.storage);
-  const variables = { APP: app.name, SHARE: share.name, CLAIM: claim, ...more };
+  const variables = { APP: app.name, SHARE: escapeDollars(share.name), CLAIM: claim, ...more };
   return {
     name: checkContainerName(claim),
     image: images.busybox,
     command: ["/bin/sh", "-c", script, "sh"],
     args: share.directories.map((directory) => escapeDollars(directory)),
-    env: environment(Object.entries(variables).map(([name, value]) => ({ name, value }))),
+    env: Object.entries(variables).map(([name, value]) => ({ name, value })),
     resources: memory(16, 64),
     securityContext: {
       ...containerSecurity({ keepsCapabilities: user === 0 }),
@@ -90,14 +95,30 @@ function checkOf(app: App, share: WrittenShare, more: Readonly<Record<string, st
 }
 
 /** The first steps of a pod. They precede each container for which the kubelet would create a directory in the share. */
-export function shareSteps(app: App, variables: Readonly<Record<string, string>> = {}) {
+export function shareSteps(app: App, variables: Variables = {}) {
   const containers = writtenShares(app).map((share) => checkOf(app, share, variables));
   const known = { name: knownVolume, configMap: { name: shareCheckName, optional: true } };
   return { containers, volumes: containers.length > 0 ? [known] : [] };
 }
 
+const joined = "joined";
+
+/** The value of a share in the application's list. A deployed value stays, so that the Job does not change. */
+async function useOf(app: App, share: WrittenShare): Promise<string> {
+  const lists = Object.values(await deployedResources())
+    .map((resource) => objectAt(resource, "outputs"))
+    .filter((list) => textAt(list, "metadata", "name") === shareCheckName)
+    .filter((list) => textAt(list, "data", share.name) !== "");
+  const own = lists.find((list) => textAt(list, "metadata", "namespace") === app.name);
+  if (own !== undefined) return textAt(own, "data", share.name);
+  return lists.length > 0 ? joined : "in use";
+}
+
 function markingJob(app: App): k8s.batch.v1.JobArgs {
-  const { containers, volumes } = shareSteps(app, { ONLY_MARKS: "true" });
+  const containers = writtenShares(app).map((share) => {
+    const joins = useOf(app, share).then((use) => String(use === joined));
+    return checkOf(app, share, { ONLY_MARKS: "true", JOINS: joins });
+  });
   const claims = writtenShares(app).map(({ storage }) => sharedClaimName(storage));
   const spec = {
     affinity: affinityOf(app),
@@ -109,7 +130,7 @@ function markingJob(app: App): k8s.batch.v1.JobArgs {
     containers,
     volumes: [
       ...claims.map((name) => ({ name, persistentVolumeClaim: { claimName: name } })),
-      ...volumes,
+      ...shareSteps(app).volumes,
     ],
   };
   return { metadata: { name: shareCheckName, namespace: app.name }, spec: { template: { spec } } };
@@ -143,7 +164,7 @@ export function shareChecks(
           namespace: app.name,
           labels: { [shareCheckLabel]: "true" },
         },
-        data: Object.fromEntries(shares.map((share) => [share.name, "in use"])),
+        data: Object.fromEntries(shares.map((share) => [share.name, useOf(app, share)])),
       },
       { ...opts, ...more },
     );

@@ -88,6 +88,17 @@ it("ends the Job of a deployment without a mark on a lost share", async () => {
   expect(await check(inUse, { ONLY_MARKS: "true" })).toMatchObject({ code: 0, entries: [] });
 });
 
+it.each<[string, Record<string, string>, boolean]>([
+  ["is empty", {}, false],
+  ["has only what a NAS creates", { "share/@eaDir/index": "", "share/inbox/": "" }, false],
+  ["has a restore that has not ended", { "share/.hybrid-restore": "", "share/half": "" }, false],
+  ["has the mark of another", { "share/.hybrid-share/other": "" }, true],
+  ["has the files of another", { "share/other/file": "" }, true],
+])("marks for a new application a share in use that %s: %j %s", async (_, files, isMarked) => {
+  const variables = { ONLY_MARKS: "true", JOINS: "true" };
+  expect(await check(files, variables)).toMatchObject({ code: 0, isMarked });
+});
+
 it.each([
   [{ podSecurity: "baseline" }, 0],
   [{ podSecurity: "baseline", user: 1000 }, 1000],

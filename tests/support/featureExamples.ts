@@ -70,6 +70,7 @@ export async function recordStack(
   features: Features,
   coreKeys: readonly string[] = allSecretKeys,
   stored: Readonly<Record<string, string>> = {},
+  mocks: Promise<Simulation> = stackMocks(),
 ): Promise<RecordedRun> {
   const specs = [
     // A token of Cloudflare has no spaces.
@@ -88,5 +89,5 @@ export async function recordStack(
     ...stored,
   };
   const config = { ...engineConfig(sections), ...secrets };
-  return recordProgram(config, Object.keys(secrets), await stackMocks(), features);
+  return recordProgram(config, Object.keys(secrets), await mocks, features);
 }

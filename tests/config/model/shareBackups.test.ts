@@ -11,7 +11,7 @@ import { validate } from "../../../config/validate";
 import { features } from "../../../features";
 import { packViolations } from "../../features/packViolations";
 import { exampleInput } from "../../support/examples";
-import { recordStack, type Sections } from "../../support/featureExamples";
+import { recordStack, type Sections, stackMocks } from "../../support/featureExamples";
 
 const nas = { server: "192.168.1.5", path: "/tank" };
 const backup = { bucket: "backups", endpoint: "https://s3.example.org" };
@@ -119,8 +119,19 @@ describe("the objects", () => {
   const sections = stack([jellyfin(), files("documents"), reader, nightly], { shares });
   afterEach(() => jest.restoreAllMocks());
 
-  async function render() {
-    const { requests } = await recordStack(sections, features);
+  async function render(state = {}) {
+    const mocks = await stackMocks();
+    const call: typeof mocks.call = (args) =>
+      args.token.endsWith("readStackResourceOutputs")
+        ? { outputs: state }
+        : (mocks.call?.(args) ?? {});
+    const { requests } = await recordStack(
+      sections,
+      features,
+      undefined,
+      {},
+      Promise.resolve({ ...mocks, call }),
+    );
     const find = (kind: string, namespace: string, name: string) =>
       requests.find(
         ({ properties: object }) =>
@@ -153,6 +164,28 @@ describe("the objects", () => {
     expect(textAt(claim?.properties, "metadata", "annotations", skipAnnotation)).toBe("/media");
     expect(await packViolations(sections, requests)).toEqual([]);
   });
+
+  it.each<[string, Record<string, string>, boolean]>([
+    ["is the first", {}, false],
+    ["follows another", { nightly: "in use" }, true],
+    ["was deployed with another", { nightly: "in use", files: "in use" }, false],
+    ["has followed one that is now removed", { files: "joined" }, true],
+  ])(
+    "tell the Job of an application that %s whether the share was in use",
+    async (_, lists, joins) => {
+      const state = Object.entries(lists).map(([namespace, sharedStorage]) => {
+        const outputs = { metadata: { namespace, name: "share-check" }, data: { sharedStorage } };
+        return [namespace, { type: "kubernetes:core/v1:ConfigMap", outputs }] as const;
+      });
+      const { find } = await render(Object.fromEntries(state));
+      const job = find("Job", "files", "share-check")?.properties;
+      const [step] = objectsAt(job, "spec", "template", "spec", "containers");
+      expect(objectsAt(step, "env")).toContainEqual({ name: "JOINS", value: String(joins) });
+      expect(find("ConfigMap", "files", "share-check")?.properties["data"]).toEqual({
+        sharedStorage: joins ? "joined" : "in use",
+      });
+    },
+  );
 
   it("list a share first in a restore, so that the Job marks no empty one", async () => {
     jest.replaceProperty(process, "env", { ...process.env, [restoreVariable]: "true" });
