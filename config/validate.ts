@@ -70,7 +70,7 @@ function evaluate(
   const checked = checkSections(input, ofVendors, valid, enabled, rules);
   const planned = resolved && planSettings(resolved, checked.accepted, features);
   const found = [
-    ...checkSettings(planned?.settings ?? valid, checked, enabled, rules),
+    ...checkSettings(input, planned?.settings ?? valid, checked, enabled, rules),
     ...judgeFindings(removed.map(removedKeyProblem), rules.judging),
   ];
 

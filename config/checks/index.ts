@@ -168,10 +168,10 @@ const inOrder: readonly Check[] = [
 /** In the copy, an absent `sites.home` or `proxmox` is undefined: see `absentKeys.ts`. */
 const onCopy =
   (check: Check): Check =>
-  (settings) => {
+  (settings, written) => {
     const sites = settings.sites && { ...settings.sites };
     const home = sites?.home && { home: { ...sites.home } };
-    return check({ ...settings, sites: sites && { ...sites, ...home } });
+    return check({ ...settings, sites: sites && { ...sites, ...home } }, written);
   };
 
 /** All checks of the stack file, in the order of their problems in the error message. */

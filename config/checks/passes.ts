@@ -54,6 +54,7 @@ export function checkSections(
 
 /** Checks the settings as a whole. @returns the problems of both passes, and the warnings of the plans */
 export function checkSettings(
+  input: Readonly<Record<string, unknown>>,
   settings: PartialSettings,
   { ofSchema, ofFeatures }: CheckedSections,
   enabled: readonly EnabledFeature[],
@@ -63,7 +64,7 @@ export function checkSettings(
   const isOfInvalidGpu = ({ path }: Problem): boolean =>
     path === "inference.hostname" &&
     ofSchema.some((problem) => /^nodes\[\d+]\.gpu$/.test(problem.path));
-  const ofChecks = checks.flatMap((check) => check(settings));
+  const ofChecks = checks.flatMap((check) => check(settings, input));
   const found = [
     ...ofSchema,
     ...judgeFindings(ofChecks, judging).filter((problem) => !isOfInvalidGpu(problem)),

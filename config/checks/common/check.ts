@@ -12,8 +12,11 @@ import type { ValidParts } from "../../sections/values/validParts";
 /** The valid parts of the settings. A feature has its plan once its section and the core match the schema. */
 export type PartialSettings = ValidParts<CoreSettings> & Pick<Settings, "features">;
 
-/** Finds settings that contradict each other. It ignores invalid ones, which `schemaProblems` reports. */
-export type Check = (settings: PartialSettings) => readonly Problem[];
+/** Finds settings that contradict each other. It ignores invalid ones, which `schemaProblems` reports. `written` has no defaults. */
+export type Check = (
+  settings: PartialSettings,
+  written?: Readonly<Record<string, unknown>>,
+) => readonly Problem[];
 
 /** A node with its path in the stack file. */
 export interface NodeAt<Node> {

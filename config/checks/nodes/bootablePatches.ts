@@ -1,5 +1,7 @@
-import { type Json, valueAt } from "../../base/json";
+import { type Json, type JsonObject, textAt, valueAt } from "../../base/json";
 import { nearest } from "../../base/nearest";
+import { resourceType } from "../../base/pulumi/resourceTypes";
+import { minorOf, previousTalos } from "../../base/versions";
 import {
   canCreate,
   type FileFault,
@@ -61,7 +63,16 @@ function fileProblems(patches: readonly Patch[]): readonly Problem[] {
   });
 }
 
-function flagProblems(patches: readonly Patch[], talosVersion: string): readonly Problem[] {
+/** Without `talosVersion`, a deployed cluster keeps its Talos, and only the state has that. */
+const runsPreviousTalos = (resource: JsonObject): boolean =>
+  resource["type"] === resourceType.hybridCluster &&
+  minorOf(textAt(resource, "inputs", "cluster", "talosVersion")) === minorOf(previousTalos);
+
+function flagProblems(
+  patches: readonly Patch[],
+  talosVersion: string,
+  isAssumed: boolean,
+): readonly Problem[] {
   const flags = bootSettingsOf(patches.map(({ patch }) => patch)).etcdFlags;
   return [...flags.keys()].flatMap((flag): readonly Problem[] => {
     const keys = ["cluster", "etcd", "extraArgs", flag];
@@ -72,7 +83,16 @@ function flagProblems(patches: readonly Patch[], talosVersion: string): readonly
     const obstacle = flagObstacle(flag, talosVersion);
     if (obstacle !== undefined) {
       const message = `expected another flag, ${got}; ${obstacle}, so ${impact}`;
-      return [{ path, message, ...removalFix(path), finding: { name: bootFinding } }];
+      const fault = { path, message, ...removalFix(path), finding: { name: bootFinding } };
+      if (!isAssumed || flagObstacle(flag, previousTalos) !== undefined) return [fault];
+      const finding = { name: bootFinding, isCreated: runsPreviousTalos };
+      return [
+        {
+          ...fault,
+          message: `${message}, unless the cluster runs Talos ${minorOf(previousTalos)}`,
+          finding,
+        },
+      ];
     }
     if (etcdFlags.includes(flag)) return [];
     const similar = nearest(flag.replace(/^-+/, ""), etcdFlags);
@@ -85,13 +105,14 @@ function flagProblems(patches: readonly Patch[], talosVersion: string): readonly
 }
 
 /** Rejects the files and the flags of etcd with which a node does not boot. */
-export const bootablePatches: Check = (settings) => {
+export const bootablePatches: Check = (settings, written) => {
+  const isAssumed = valueAt(written as Json, "cluster", "talosVersion") === undefined;
   const problems = nodesOf(settings).flatMap(({ node }) => {
     const patches = placedPatchesFor(node, settings.talosPatches) as readonly Patch[];
     const version = settings.cluster?.talosVersion ?? "";
     return [
       ...fileProblems(patches),
-      ...(node.role === "controlplane" ? flagProblems(patches, version) : []),
+      ...(node.role === "controlplane" ? flagProblems(patches, version, isAssumed) : []),
     ];
   });
   return [...new Map(problems.map((problem) => [problem.path, problem])).values()];

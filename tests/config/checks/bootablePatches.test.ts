@@ -1,3 +1,4 @@
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { newestTalos, previousTalos } from "../../../config/base/versions";
 import { isExemptible } from "../../../config/problems/finding";
 import { validate } from "../../../config/validate";
@@ -62,4 +63,29 @@ it.each([
   expect(problems.map(({ message, fix }) => `${message} ${fix}`)).toEqual(
     text === undefined ? [] : [expect.stringContaining(text)],
   );
+});
+
+const deployed = (talosVersion: string) => [
+  {
+    type: resourceType.hybridCluster,
+    inputs: { cluster: { talosVersion, kubernetesVersion: "" } },
+  },
+];
+
+it.each([
+  ["tls-min-version", {}, undefined, "warns"],
+  ["experimental-corrupt-check-time", {}, undefined, "warns"],
+  ["tls-min-version", {}, deployed(previousTalos), "warns"],
+  ["tls-min-version", {}, deployed(newestTalos), "refuses"],
+  ["tls-min-version", {}, [], "refuses"],
+  ["tls-min-version", { talosVersion: newestTalos }, undefined, "refuses"],
+  ["data-dir", {}, undefined, "refuses"],
+])("judges etcd's flag %s with %j and the state %j: %s", (flag, named, state, verdict) => {
+  const input = settingsInput({ talosPatches: { controlplane: [flags({ [flag]: "1" })] } });
+  const { talosVersion: _, ...cluster } = input["cluster"] as Record<string, unknown>;
+  const sections = { ...input, cluster: { ...cluster, ...named } };
+  const { problems, warnings } = validate(sections, undefined, { readState: () => state });
+  const found = verdict === "warns" ? warnings : problems;
+  expect(found.filter(({ path }) => path.endsWith(flag))).toHaveLength(1);
+  expect(problems).toHaveLength(Number(verdict === "refuses"));
 });
