@@ -46,9 +46,18 @@ export function bootSettingsOf(documents: readonly Json[]): BootSettings {
     some.flatMap((document) => Object.entries(objectAt(document, ...path)));
   const environments = documents.filter((one) => textAt(one, "kind") === "EnvironmentConfig");
   const etcd = entriesAt(documents, "cluster", "etcd");
-  const moduleEntries = documents
-    .flatMap((document) => objectsAt(document, "machine", "kernel", "modules"))
-    .map((module) => [textAt(module, "name"), module["parameters"] ?? []] as const);
+  const moduleConfigs = documents.filter((one) => textAt(one, "kind") === "KernelModuleConfig");
+  // Talos merges the documents of one name, and appends their parameters.
+  const merged = (name: string): Json =>
+    moduleConfigs.flatMap((one) =>
+      textAt(one, "name") === name ? (valueAt(one, "parameters") ?? []) : [],
+    );
+  const moduleEntries = [
+    ...documents
+      .flatMap((document) => objectsAt(document, "machine", "kernel", "modules"))
+      .map((module) => [textAt(module, "name"), module["parameters"] ?? []] as const),
+    ...moduleConfigs.map((one) => [textAt(one, "name"), merged(textAt(one, "name"))] as const),
+  ];
   const modules = valuesOf(moduleEntries);
   return {
     files: machineFilesOf(documents).filter(({ path }) => path !== criCustomizationFile),

@@ -3,6 +3,7 @@ import type { PreviewedChange, PreviewEvents } from "../../../cli/deploy/preview
 import { rebootLines, waitingLines } from "../../../cli/deploy/preview/reboots";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { newestTalos, previousTalos } from "../../../config/base/versions";
+import { changesAtBoot } from "../../../config/model/nodes/bootSettings";
 
 const update = (type: string, properties: readonly string[], before: object, after: object) =>
   ({
@@ -80,6 +81,17 @@ it.each([
 ])("says what %s does on Talos 1.14 and on 1.13", (_, before, after, onNewest, onPrevious) => {
   expect(linesOf(patched(newestTalos, before, after))).toEqual(onNewest);
   expect(linesOf(patched(previousTalos, before, after))).toEqual(onPrevious ?? onNewest);
+});
+
+it.each([
+  [[["a=1"]], [["a=2"]], ["the parameters of the module zfs"]],
+  [[["a=1"], ["b=1"]], [["a=2"], ["b=1"]], ["the parameters of the module zfs"]],
+  [[["a=1"], ["b=1"]], [["a=1", "b=1"]], []],
+  [[], [["a=1"]], []],
+])("says what waits if each KernelModuleConfig changes from %j to %j", (before, after, waiting) => {
+  const documents = (lists: readonly string[][]) =>
+    lists.map((parameters) => ({ kind: "KernelModuleConfig", name: "zfs", parameters }));
+  expect(changesAtBoot(documents(before), documents(after))).toEqual(waiting);
 });
 
 it("says that a GPU node with Talos 1.13 refuses a change that needs a reboot", () => {
