@@ -1,5 +1,15 @@
 import { randomBytes } from "node:crypto";
-import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import {
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readlinkSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import path from "node:path";
 import { FixableError } from "./fixableError";
 import { processExists } from "./processes";
@@ -16,19 +26,29 @@ function removeLeftovers(file: string): void {
   }
 }
 
+/** Follows links, also to a file that does not exist yet, but not to a device. */
+function targetOf(file: string): string {
+  const found = statSync(file, { throwIfNoEntry: false });
+  if (found !== undefined) return found.isFile() ? realpathSync.native(file) : file;
+  if (lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return file;
+  return targetOf(path.resolve(realpathSync.native(path.dirname(file)), readlinkSync(file)));
+}
+
 /**
  * Writes a file completely or not at all, also beside another writer. The next call removes what a killed one has left.
+ * A link to the file stays a link.
  *
  * @throws FixableError if the file was not written
  */
 export function replaceFile(file: string, content: string | Buffer, mode = 0o644): void {
-  const unfinished = `${file}.hybrid-${process.pid}-${randomBytes(4).toString("hex")}`;
   try {
     mkdirSync(path.dirname(file), { recursive: true });
-    removeLeftovers(file);
+    const target = targetOf(file);
+    const unfinished = `${target}.hybrid-${process.pid}-${randomBytes(4).toString("hex")}`;
+    removeLeftovers(target);
     try {
       writeFileSync(unfinished, content, { mode, flag: "wx", flush: true });
-      renameSync(unfinished, file);
+      renameSync(unfinished, target);
     } finally {
       rmSync(unfinished, { force: true });
     }

@@ -1,6 +1,7 @@
 import {
   chmodSync,
   lstatSync,
+  mkdirSync,
   readdirSync,
   readFileSync,
   statSync,
@@ -22,6 +23,26 @@ it.each(["600", "666"])("keeps the mode %s of a file, and the link to it", (mode
     expect(readFileSync(file, "utf8")).toBe("new");
     expect((statSync(file).mode & 0o777).toString(8)).toBe(mode);
     expect(lstatSync(link).isSymbolicLink()).toBe(true);
+    return Promise.resolve();
+  }),
+);
+
+it.each([true, false])("writes through links to a file that exists: %s", (exists) =>
+  withTemporaryFolder("test", (folder) => {
+    const at = (name: string): string => path.join(folder, name);
+    mkdirSync(at("vault/keys"), { recursive: true });
+    if (exists) writeFileSync(at("vault/file"), "old", { mode: 0o644 });
+    symlinkSync("vault/keys", at("keys"));
+    symlinkSync("../file", at("keys/link"));
+    symlinkSync(at("keys/link"), at("kubeconfig"));
+    replaceFile(at("kubeconfig"), "new", 0o600);
+    expect(readFileSync(at("vault/file"), "utf8")).toBe("new");
+    expect(statSync(at("vault/file")).mode & 0o777).toBe(0o600);
+    expect(lstatSync(at("kubeconfig")).isSymbolicLink()).toBe(true);
+    symlinkSync("loop", at("loop"));
+    expect(() => {
+      replaceFile(at("loop"), "new");
+    }).toThrow("loop: was not written, got the error ELOOP");
     return Promise.resolve();
   }),
 );

@@ -1,4 +1,4 @@
-import { chmodSync, lstatSync, realpathSync, statSync } from "node:fs";
+import { chmodSync, lstatSync, statSync } from "node:fs";
 import { replaceFile } from "../../../config/base/replaceFile";
 
 /** Also true for a link without a target. */
@@ -12,11 +12,10 @@ export function createFile(file: string, text: string, mode?: number): boolean {
   return true;
 }
 
-/** Replaces the content of a file of the owner. It keeps its permissions, and a link to it stays a link. */
+/** Replaces the content of a file of the owner. It keeps its permissions. */
 export function rewriteFile(file: string, text: string | Buffer): void {
-  const target = realpathSync(file);
-  const mode = statSync(target).mode & 0o777;
-  replaceFile(target, text, mode);
+  const mode = statSync(file).mode & 0o777;
+  replaceFile(file, text, mode);
   // The umask has applied to the new file.
-  chmodSync(target, mode);
+  chmodSync(file, mode);
 }
