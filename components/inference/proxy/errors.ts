@@ -88,7 +88,14 @@ export const promptTooLong: ProxyError = {
   type: invalidRequest,
   code: "context_length_exceeded",
   message:
-    "A message or an input is longer than the context length of the model. Fix: shorten or remove it, or raise hybrid:inference.contextTokens if the model supports a longer context.",
+    "A message or a prompt is longer than the context length of the model. Fix: shorten or remove it, or raise hybrid:inference.contextTokens if the model supports a longer context.",
+};
+
+/** Ollama gives most embedding models at most 2,048 tokens, whatever `contextTokens` is. */
+export const inputTooLong: ProxyError = {
+  ...promptTooLong,
+  message:
+    "An input is longer than the context length of the embedding model, which is often 2,048 tokens or less. Fix: send smaller parts.",
 };
 
 /** The response body in the format of the OpenAI API. */

@@ -1,5 +1,5 @@
 import { scriptFile } from "../../../config/base/kubernetes/scriptFile";
-import { errorBody, promptTooLong } from "./errors";
+import { errorBody, inputTooLong, promptTooLong } from "./errors";
 import { block, directive, type Directive } from "./nginxDocument";
 
 const forwardLocation = "@model_server";
@@ -20,6 +20,7 @@ export const promptScript = {
       MODEL_SERVER: JSON.stringify(forwardLocation),
       PROBE_PREFIX: JSON.stringify(probePrefix),
       TOO_LONG: JSON.stringify(errorBody(promptTooLong)),
+      INPUT_TOO_LONG: JSON.stringify(errorBody(inputTooLong)),
       MAX_RENDERED_BYTES: maxRenderedMiB * 1_048_576,
     }),
 } as const;

@@ -3,6 +3,7 @@
 const modelServer = __MODEL_SERVER__;
 const probePrefix = __PROBE_PREFIX__;
 const tooLong = __TOO_LONG__;
+const inputTooLong = __INPUT_TOO_LONG__;
 // A token has at least one byte, and the smallest embedding models take 256 tokens.
 const alwaysFitsBytes = 250;
 // The model server returns the rendered text, which must fit the buffer of a subrequest.
@@ -10,6 +11,7 @@ const maxRenderedBytes = __MAX_RENDERED_BYTES__;
 const marker = 'hybrid-first-message';
 
 const listOf = (value) => (Array.isArray(value) ? value : [value]);
+const isEmbedding = (request) => request.uri.includes('embed');
 const bytesOf = (text) => Buffer.byteLength(text);
 
 // The text of a message, or of its parts, in the formats of Ollama, OpenAI and Anthropic.
@@ -84,7 +86,7 @@ async function probeRequest(request) {
   const isNative = request.uri.startsWith('/api/');
   if (isNative && typeof body.truncate === 'boolean') return undefined;
   const model = modelOf(body, isNative);
-  if (request.uri.includes('embed')) return await probeEmbeddings(request, model, body.input);
+  if (isEmbedding(request)) return await probeEmbeddings(request, model, body.input);
   const messages = listOf(body.messages || body.input || textOf([body.prompt, body.suffix])).map((message) =>
     typeof message === 'string' ? { role: 'user', content: message } : message);
   const system = textOf([body.system, body.instructions, messages.filter(isSystem)]);
@@ -106,7 +108,7 @@ async function check(request) {
   if (reply && reply.status === 504) return request.return(504);
   if (!reply || !isRefusal(reply)) return request.internalRedirect(modelServer);
   request.headersOut['Content-Type'] = 'application/json';
-  request.return(400, tooLong);
+  request.return(400, isEmbedding(request) ? inputTooLong : tooLong);
 }
 
 export default { check };

@@ -35,7 +35,7 @@ export class ModelServer {
   public readonly received: Received[] = [];
   /** The words of a streamed answer. A scenario replaces them to control their timing. */
   public words: () => AsyncIterable<string> = twoWords;
-  /** If set, it answers `/api/chat`, with which the proxy asks whether a prompt fits. */
+  /** If set, it answers `/api/chat` and `/api/embed`, with which the proxy asks whether a prompt fits. */
   public replyToProbe: ((body: string) => { status: number; body: string }) | undefined;
   #server: Server | undefined;
 
@@ -60,7 +60,7 @@ export class ModelServer {
     const received = { method, url, headers, body, isAbandoned: false };
     this.received.push(received);
     response.on("close", () => (received.isAbandoned = !response.writableFinished));
-    const reply = url === "/api/chat" ? this.replyToProbe?.(body) : undefined;
+    const reply = ["/api/chat", "/api/embed"].includes(url) ? this.replyToProbe?.(body) : undefined;
     if (reply !== undefined) return void response.writeHead(reply.status).end(reply.body);
     // Ollama allows some origins by itself.
     response.setHeader("Access-Control-Allow-Origin", "*");

@@ -59,6 +59,8 @@ export const prompts: ProxyDrill = {
         );
         context.check("the last request", modelServer.received.at(-1)?.url, "/api/chat");
       }
+      const { text } = await ask(post("/v1/embeddings", { input: content }));
+      context.check("the fix for an embedding", text.includes("Fix: send smaller") || text, true);
       modelServer.replyToProbe = () => ({ status: 404, body: '{"error":"model not found"}' });
       context.check(
         "for another reason, the request gets its own answer",
