@@ -3,6 +3,7 @@ import type { Event } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { PostgresCluster } from "../../../config/base/kubernetes/kinds/cloudNativePg";
 import { databaseLabel } from "../../../config/model/cluster/claimBackups";
 import { allowancesOf } from "../../../config/model/cluster/clusterAllowances";
+import { allowanceLabel } from "../../../config/model/storage/allowanceQuota";
 import {
   allowanceKey,
   hetznerClassesOf,
@@ -102,6 +103,15 @@ function refusalNotes(context: StatusContext, report: Report): readonly Note[] {
     }));
 }
 
+/** A killed restore leaves its labels. */
+function liftedNotes(context: StatusContext): readonly Note[] {
+  if (context.cluster.lists.namespaces.every((one) => labelOf(one, allowanceLabel) === ""))
+    return [];
+  const text = `a restore has lifted limits of ${key}`;
+  const next = `let the restore end. If it has ended, ${up(context)}`;
+  return [{ name: "allowances", kind: "allowance", text, next }];
+}
+
 /** Names the key of the allowances wherever one has refused a claim. */
 export function withAllowances(context: StatusContext, report: Report): Report {
   const explain = (problem: Problem): Problem =>
@@ -121,6 +131,6 @@ export function withAllowances(context: StatusContext, report: Report): Report {
     applications: explained(report.applications),
     flux: explained(report.flux),
     objects: explained(report.objects),
-    notes: [...report.notes, ...refusalNotes(context, report)],
+    notes: [...report.notes, ...refusalNotes(context, report), ...liftedNotes(context)],
   };
 }

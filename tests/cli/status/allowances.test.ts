@@ -1,5 +1,6 @@
 import { statusThrough } from "../../../cli/health/status/clusterStatus";
 import { exitCodeOfReport, subjectsOf } from "../../../cli/health/status/report";
+import { allowanceLabel } from "../../../config/model/storage/allowanceQuota";
 import type { Settings } from "../../../config/sections/settings";
 import { prodNodes, settings } from "../../support/settings";
 import { ago, conditions, StatusCluster } from "../../support/statusCluster";
@@ -82,4 +83,14 @@ it.each([
     });
   });
   expect(advice).toContainEqual(expect.stringContaining(expected));
+});
+
+it("names the allowances that a restore has left raised", async () => {
+  expect((await reportOf(() => undefined)).notes).toEqual([]);
+  const { notes } = await reportOf((api) => {
+    api.set("namespaces", "team", { metadata: { labels: { [allowanceLabel]: "true" } } });
+  });
+  expect(notes.map(({ text, next }) => `${text}. ${next}`)).toEqual([
+    expect.stringMatching(/a restore has lifted .* hybrid up/),
+  ]);
 });
