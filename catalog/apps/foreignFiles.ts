@@ -16,6 +16,9 @@ export const systemFiles: readonly string[] = [
   marksDirectory,
 ];
 
+/** The same as an expression of `find`. */
+export const isSystemFile = systemFiles.map((name) => `-name '${name}'`).join(" -o ");
+
 export const isWithin = (path: string, directory: string): boolean =>
   `${path}/`.startsWith(`${directory}/`);
 

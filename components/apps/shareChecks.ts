@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { marksDirectory, systemFiles } from "../../catalog/apps/foreignFiles";
+import { isSystemFile, marksDirectory } from "../../catalog/apps/foreignFiles";
 import { images } from "../../catalog/images";
 import { objectAt, textAt } from "../../config/base/json";
 import { containerSecurity } from "../../config/base/kubernetes/containerSecurity";
@@ -43,7 +43,7 @@ const script = scriptFile(__dirname, "shareCheck.sh", {
   KNOWN: checkPaths.known,
   MARKS: marksDirectory,
   RESTORE_MARKER: restoreMarker,
-  IGNORED: systemFiles.map((name) => `-name '${name}'`).join(" -o "),
+  IGNORED: isSystemFile,
   EMPTY_SHARE_CODE: emptyShareCode,
 });
 

@@ -3,7 +3,7 @@ import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/
 import type { Deployment } from "../../config/base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../config/base/messageOf";
 import { isRepair } from "../../config/base/pulumi/repairRun";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { isServerOrVm, resourceType } from "../../config/base/pulumi/resourceTypes";
 import { mayConnectTo } from "../../config/base/pulumi/simulatedRun";
 import { deployedResources } from "../../config/base/pulumi/stackState";
 import { nameOfUrn, typeOfUrn, typesOfUrn } from "../../config/base/pulumi/urn";
@@ -30,7 +30,6 @@ import { report, resourceHook } from "../run/hooks";
 
 const configMapType = `${resourceType.app}$kubernetes:core/v1:ConfigMap`;
 const providerType = `${resourceType.hybridCluster}$${resourceType.kubernetesProvider}`;
-const machineTypes: readonly string[] = [resourceType.server, resourceType.homeVm];
 const reloadKey = "secret.reloader.stakater.com/reload";
 
 const outputsIn = (state: JsonObject, type: string): readonly JsonObject[] =>
@@ -164,7 +163,7 @@ export async function dumpErrorsAtStart(runScope: () => Scope): Promise<readonly
   const replaced = Object.keys(state).filter((urn) => replaces(urn) && includes(urn));
   // A new provider replaces all of its objects.
   const isAll = replaced.some((urn) => typesOfUrn(urn).endsWith(providerType));
-  const nodes = replaced.filter((urn) => machineTypes.includes(typeOfUrn(urn))).map(nameOfUrn);
+  const nodes = replaced.filter((urn) => isServerOrVm(typeOfUrn(urn))).map(nameOfUrn);
   return errorsOf({ apps: isAll ? atRisk : appsAmong(state, replaced), nodes });
 }
 

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { imageIn } from "../talos/versions";
 import type { Json, JsonObject } from "../../config/base/json";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { isServerOrVm, resourceType } from "../../config/base/pulumi/resourceTypes";
 import { valueAt } from "../../config/base/values";
 import { minorDistance, tagOf } from "../../config/base/versions";
 import { patchesOf } from "../../config/deployed/state/nodes";
@@ -66,11 +66,9 @@ const proxmoxNextBoot = [
   "tabletDevice",
   "vga",
 ];
-/** The devices of a VM. They also change without a restart. */
-export const proxmoxDevices = [
+/** The kinds of devices that the program never gives a VM. */
+export const undeclaredDevices = [
   "audioDevice",
-  "hostpcis",
-  "networkDevices",
   "rngs",
   "serialDevices",
   "tpmState",
@@ -78,6 +76,8 @@ export const proxmoxDevices = [
   "virtiofs",
   "watchdog",
 ];
+/** The devices of a VM. They also change without a restart. */
+export const proxmoxDevices = ["hostpcis", "networkDevices", ...undeclaredDevices].toSorted();
 /** New client credentials apply the same machine config again, which restarts nothing. */
 const talosNoRestart = ["timeouts", "onDestroy", "clientConfiguration"];
 
@@ -138,7 +138,7 @@ export function changesOnlyFirewall(...inputs: readonly [unknown, unknown]): boo
 /** Whether an update of a node's machine or machine config ends the containers of the node. */
 export function stopsNode(type: string, old: JsonObject, next: JsonObject): boolean {
   if (type === resourceType.configurationApply) return needsReboot(patchesOf(old), patchesOf(next));
-  if (type !== resourceType.server && type !== resourceType.homeVm) return false;
+  if (!isServerOrVm(type)) return false;
   const changed = Object.keys({ ...old, ...next }).filter(
     (key) => !key.startsWith("__") && !isDeepStrictEqual(old[key], next[key]),
   );

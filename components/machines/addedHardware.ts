@@ -13,6 +13,7 @@ import { replacedNode } from "../../config/base/pulumi/replaceRun";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import type { HomeNodeSettings } from "../../config/sections/settings";
 import { deployedResources } from "../../config/base/pulumi/stackState";
+import { undeclaredDevices } from "../gate/restarts";
 import { resourceHook } from "../run/hooks";
 import { refreshCommand } from "./movedVms";
 
@@ -23,16 +24,7 @@ import { refreshCommand } from "./movedVms";
  */
 
 /** Inputs of a VM that the program never sets. */
-export const undeclaredHardware = [
-  "amdSev",
-  "audioDevice",
-  "rngs",
-  "serialDevices",
-  "tpmState",
-  "usbs",
-  "virtiofs",
-  "watchdog",
-] as const;
+export const undeclaredHardware = ["amdSev", ...undeclaredDevices];
 
 type Vm = Pick<HomeNodeSettings, "name" | "vmId">;
 

@@ -7,7 +7,7 @@ import type { UpgradeStep } from "../../deploy/nodes/upgradeSteps";
 import type { DeployedNode } from "../../stack/cluster/fromState";
 import type { ClusterResource } from "../../stack/vendors/proxmox";
 import { faultText, guestOf, waitingOn } from "./reboots";
-import { awaitBoot, prepareReboot, returnToService } from "./talosStep";
+import { awaitBoot, endBoot, prepareReboot, returnToService } from "./talosStep";
 
 /** The node's VM, if its next start gives it the size of the stack file. */
 async function resizedVm(
@@ -62,12 +62,11 @@ export async function rebootNode(
     await prepareReboot(context, node);
     await journal.update({ bootId: boot.id });
     context.progress.say(`  ${node.name} reboots …`);
-    // The reboot of an interrupted run may have ended during the preparation.
-    if ((await awaitBoot(context, node, step)).id === boot.id)
-      await (step.waiting?.restartsVm
+    boot = await endBoot(context, node, step, boot, () =>
+      step.waiting?.restartsVm
         ? restartVm(context, node)
-        : rebootNodes(context, [node], "maintenance"));
-    boot = await awaitBoot(context, node, step, boot);
+        : rebootNodes(context, [node], "maintenance"),
+    );
   }
   await returnToService(context, node, (object) => object.status?.nodeInfo?.bootID === boot.id);
 }

@@ -72,6 +72,18 @@ export async function awaitBoot(
   return { id, version, schematic };
 }
 
+/** Reboots a node, unless the reboot of an interrupted run has ended that boot meanwhile. @returns its next boot */
+export async function endBoot(
+  context: NodeContext,
+  node: DeployedNode,
+  step: UpgradeStep,
+  boot: Boot,
+  reboot: () => Promise<unknown>,
+): Promise<Boot> {
+  if ((await awaitBoot(context, node, step)).id === boot.id) await reboot();
+  return awaitBoot(context, node, step, boot);
+}
+
 /** How the owner restarts a node that does not respond. */
 function resetCommand(node: DeployedNode): string {
   if (node.site === "vps") return `hcloud server reset ${node.name}`;
@@ -99,13 +111,12 @@ export async function upgradeTalos(
     // Only a reboot shows whether the image is installed. A second installation would overwrite the
     // boot entry that a rollback needs.
     await prepareReboot(context, node);
-    if ((await awaitBoot(context, node, step)).id === boot.id) {
+    boot = await endBoot(context, node, step, boot, () => {
       context.progress.say(
         `  rebooting ${node.name}, because the interrupted upgrade has started its installation …`,
       );
-      await rebootNodes(context, [node], "maintenance");
-    }
-    boot = await awaitBoot(context, node, step, boot);
+      return rebootNodes(context, [node], "maintenance");
+    });
   }
   if (!hasBooted(step, boot)) {
     await prepareReboot(context, node);

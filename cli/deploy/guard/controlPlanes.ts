@@ -1,6 +1,5 @@
 import { restartsBy } from "../../../components/gate/restarts";
 import { isMachineResource, resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { bootstrapType } from "../../stack/state/resources";
 import type { Outage } from "./outages";
 import { isReplacedOrDeleted, latestState, type Plan, type PlannedResource } from "./plan";
 
@@ -49,7 +48,7 @@ const roleOf = (inputs: Readonly<Record<string, unknown>> = {}): unknown => {
 /** Whether etcd was bootstrapped before the plan. @param cluster "" accepts any */
 function isBootstrapped({ resources }: Plan, cluster: string): boolean {
   const bootstraps = resources.flatMap(({ type, before }) =>
-    type === bootstrapType && before !== undefined ? [before] : [],
+    type === resourceType.bootstrap && before !== undefined ? [before] : [],
   );
   return bootstraps.some(({ parent }) => cluster === "" || parent === cluster);
 }

@@ -1,5 +1,5 @@
 import { isObject, numberAt, textAt } from "../../../config/base/json";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { isServerOrVm, resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { patchesOf } from "../../../config/deployed/state/nodes";
 import { changeNames, changesAtBoot } from "../../../config/model/nodes/bootSettings";
 import { groupBy } from "../../base/groupBy";
@@ -31,7 +31,7 @@ function outcomeOfConfig({ before, after }: PreviewedChange): Outcome {
 function outcomeOf(change: PreviewedChange): Outcome | undefined {
   const { type, properties, before, after } = change;
   if (type === resourceType.configurationApply) return outcomeOfConfig(change);
-  if (type !== resourceType.server && type !== resourceType.homeVm) return undefined;
+  if (!isServerOrVm(type)) return undefined;
   const inputs = properties.map((path) => path.replace(/[.[].*/, ""));
   if (inputs.includes("serverType")) return "reboots";
   return restartsBy(type, after, inputs, before).length > 0 ? "perhaps" : "runs";

@@ -2,7 +2,7 @@
 import { stopsNode } from "../../../components/gate/restarts";
 import { type Json, objectAt, textAt } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { isServerOrVm, resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { typesOfUrn } from "../../../config/base/pulumi/urn";
 import {
   appDeploymentType,
@@ -34,14 +34,12 @@ const restartsApp = (resource: PlannedResource): boolean =>
   isReplacedOrDeleted(resource) ||
   (resource.action === "update" && endsPods(inputsOf(resource.before), inputsOf(resource.after)));
 
-const machineTypes: readonly string[] = [resourceType.server, resourceType.homeVm];
-
 function restartsNode(resource: PlannedResource): boolean {
   const { type, action, before, after } = resource;
   if (action === "update") return stopsNode(type, inputsOf(before), inputsOf(after));
   // An existing machine is removed with its machine config.
   if (type === resourceType.configurationApply) return action === "delete";
-  return machineTypes.includes(type) && isReplacedOrDeleted(resource);
+  return isServerOrVm(type) && isReplacedOrDeleted(resource);
 }
 
 /**

@@ -1,6 +1,5 @@
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { maskedSecret, unknownValue } from "../../../config/base/pulumi/engineValues";
-import { bootstrapType } from "./resources";
 
 /** The used part of a step of `pulumi preview --json`. Secrets are masked. */
 export interface PreviewStep {
@@ -89,7 +88,7 @@ const lookups: Readonly<Record<string, (inputs: Inputs) => Lookup | undefined>> 
   "proxmoxve:index/roleLegacy:RoleLegacy": byId("", "roleId"),
   "proxmoxve:index/userLegacy:UserLegacy": byId("", "userId"),
   "proxmoxve:user/token:Token": byId("!", "userId", "tokenName"),
-  [bootstrapType]: ({ node }) => {
+  [resourceType.bootstrap]: ({ node }) => {
     const known = text(node);
     return known === undefined ? undefined : { by: "bootstrap", node: known };
   },

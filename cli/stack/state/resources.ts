@@ -22,11 +22,9 @@ export function partsOfUrn(urn: string): { readonly type: string; readonly name:
 
 export const resourceNameOf = ({ urn }: Resource): string => nameOfUrn(urn);
 
-export const bootstrapType: string = resourceType.bootstrap;
-
 /** Undefined until a deployment has bootstrapped etcd. */
 export const bootstrapOf = (resources: readonly Resource[]): Resource | undefined =>
-  resources.find(({ type }) => type === bootstrapType);
+  resources.find(({ type }) => type === resourceType.bootstrap);
 
 /** A replaced resource can have the URN of its successor. */
 export const referenceOf = ({ urn, id = "" }: Resource): string => `${urn}::${id}`;

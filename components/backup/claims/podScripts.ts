@@ -7,7 +7,7 @@ import {
   sqliteStamp,
   volumeDirectory,
 } from "../snapshotScripts";
-import { marksDirectory, systemFiles } from "../../../catalog/apps/foreignFiles";
+import { isSystemFile, marksDirectory } from "../../../catalog/apps/foreignFiles";
 import { scriptFile } from "../../../config/base/kubernetes/scriptFile";
 import { liveDatabasesMark } from "../../../config/model/cluster/claimBackups";
 import { skipTag } from "../../../config/model/storage/skipPatterns";
@@ -35,7 +35,7 @@ export const markedTag = "marked";
 const shareFunctions = scriptFile(__dirname, "share.sh", {
   MARKS: marksDirectory,
   RESTORE_MARKER: restoreMarker,
-  IGNORED: systemFiles.map((name) => `-name '${name}'`).join(" -o "),
+  IGNORED: isSystemFile,
   DISK_TAG: snapshotTags.disk,
 });
 

@@ -44,6 +44,9 @@ export const resourceType = {
 export const isOwnMachineUrn = (urn: string): boolean =>
   urn.includes(`${resourceType.talosNode}$${resourceType.ownMachine}::`);
 
+export const isServerOrVm = (type: string): boolean =>
+  type === resourceType.server || type === resourceType.homeVm;
+
 /** Whether a resource is a server, a VM, or the existing machine of a node. */
 export const isMachineResource = ({
   type,
@@ -51,4 +54,4 @@ export const isMachineResource = ({
 }: {
   readonly type: string;
   readonly urn: string;
-}): boolean => type === resourceType.server || type === resourceType.homeVm || isOwnMachineUrn(urn);
+}): boolean => isServerOrVm(type) || isOwnMachineUrn(urn);
