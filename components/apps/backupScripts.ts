@@ -112,21 +112,22 @@ const ofVolume = `"$SNAPSHOT:$source" --target "$volume" ${ownEntries}`;
 
 /**
  * restic deletes nothing if it restores nothing, as from a snapshot that has only copies. This then runs a command for
- * each `item` at the top of the volume that has no copy, and that the options in `$@` do not exclude.
+ * each `entry` at the top of the volume that has no copy, and that the options in `$@` do not exclude. `inside` is
+ * its path in the volume.
  */
 const forEachLeftover = (command: string): string => `is_selected() {
     selected=0
     for option in ${ownEntries} "$@"; do
-      case $item/ in \${option#!}/*) case $option in '!'*) selected=0 ;; *) selected=1 ;; esac ;; esac
+      case $inside/ in \${option#!}/*) case $option in '!'*) selected=0 ;; *) selected=1 ;; esac ;; esac
     done
     return $selected
   }
   restic ls --no-lock --json "$SNAPSHOT" "$source" </dev/null >/tmp/listing
   jq -r --arg top "$source" 'select(.path and .path != $top) | "/" + .name' /tmp/listing >/tmp/entries
   restores_any=
-  while [ -z "$restores_any" ] && IFS= read -r item; do ! is_selected "$@" || restores_any=1; done </tmp/entries
+  while [ -z "$restores_any" ] && IFS= read -r inside; do ! is_selected "$@" || restores_any=1; done </tmp/entries
   [ -n "$restores_any" ] || for entry in "$volume"/* "$volume"/.[!.]* "$volume"/..?*; do
-    item=\${entry#"$volume"}
+    inside=\${entry#"$volume"}
     exists "$entry" && is_selected "$@" && ! cut -d ' ' -f 2- /tmp/copies | grep -qxF -- "$entry" || continue
     ${command}
   done`;
@@ -161,7 +162,7 @@ const findDifferences = `set --
   grep -E '^(updated|deleted) ' /tmp/plan >>/tmp/differences || [ $? = 1 ]`;
 
 const compareVolumes = forEachVolume(`${findDifferences}
-  ${forEachLeftover(`printf 'deleted %s\\n' "$item" >>/tmp/differences`)}
+  ${forEachLeftover(`printf 'deleted %s\\n' "$inside" >>/tmp/differences`)}
   echo "differs $(wc -l </tmp/differences) \${volume##*/}"
   head -n 10 /tmp/differences`);
 
