@@ -7,6 +7,7 @@ import type { ClusterMembers } from "./members";
 import { apiUrl, kubeconfig } from "../certificates/kubeconfig";
 import type { PersistentAuth } from "../cluster/persistentAuth";
 import type { ClusterNode } from "../talosNode";
+import { removeKubeconfigsAtExit } from "../kubernetes/leftKubeconfigs";
 
 export interface ClusterAccessArgs {
   readonly settings: Settings;
@@ -42,6 +43,7 @@ export function clusterAccess({ settings, auth, members, now }: ClusterAccessArg
   const { api } = topologyOf({ cluster, nodes: controlPlanes });
   const endpoints = nodeAddresses(api).apply((addresses) => apiEndpointNodes(cluster, addresses));
   const authorities = pulumi.secret(auth.machineSecrets).apply(({ certs }) => certs);
+  removeKubeconfigsAtExit(authorities.apply((certs) => certs.k8s.cert));
   const files = pulumi
     .all([nodeAddresses(nodes), authorities])
     .apply(([addresses, certs]) => administratorFiles(cluster, addresses, certs, now));

@@ -1,5 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { apiEndpointNodes } from "../../../components/certificates/administratorFiles";
 import { administratorCredentials, decoded } from "../../../components/certificates/credentials";
@@ -14,6 +13,7 @@ import type { Settings } from "../../../config/sections/settings";
 import type { Route } from "./apiServers";
 import type { Cluster } from "./cluster";
 import { clusterFromState, type DeployedNode } from "./fromState";
+import { createTemporaryFolder } from "../../../config/base/temporaryFolder";
 
 /** A deployed stack with credentials that are signed by the authorities in its state. */
 export interface Administrator {
@@ -44,7 +44,7 @@ export async function openAdministrator(
   const controlPlanes = nodes.filter(({ role }) => role === "controlplane");
   const kubernetes = await administratorCredentials("kubernetes", authorities, new Date());
   const talos = await administratorCredentials("talos", authorities, new Date());
-  const directory = mkdtempSync(path.join(tmpdir(), "hybrid-credentials-"));
+  const directory = createTemporaryFolder("credentials");
   atEnd(() => {
     rmSync(directory, { recursive: true, force: true });
   });
