@@ -7,7 +7,7 @@ import { type Change, changesBetween } from "./diff";
 import type { Inventory } from "./inventory";
 import { type Identified, Lifecycle, type Recorded } from "./lifecycle";
 import { type ProviderModel, VendorError } from "./model";
-import { valueAt, revealAll } from "./values";
+import { valueAt, revealAll, withSecretLists } from "./values";
 import { fromStruct, toStruct, notSimulated, unary } from "./wire";
 
 const kinds = {
@@ -118,7 +118,9 @@ export function providerService(
         .map(({ property, reason }) =>
           new rpc.CheckFailure().setProperty(property).setReason(reason),
         );
-      return new rpc.CheckResponse().setInputs(toStruct(inputs)).setFailuresList(failures);
+      return new rpc.CheckResponse()
+        .setInputs(toStruct(withSecretLists(inputs)))
+        .setFailuresList(failures);
     }),
     diff: unary((request: rpc.DiffRequest) => {
       const { autonamed, behavior } = lifecycle.modelOf(request.getType());

@@ -86,6 +86,15 @@ export function markSecrets(properties: Properties, names: readonly string[]): P
   return { ...properties, ...Object.fromEntries(marked) };
 }
 
+/** Makes each list with a secret a secret as a whole, as the official plugins do with their inputs. */
+export const withSecretLists = (properties: Properties): Properties =>
+  Object.fromEntries(
+    Object.entries(properties).map(([key, value]) => {
+      if (isProperties(value)) return [key, isEnvelope(value) ? value : withSecretLists(value)];
+      return [key, secretTexts(value).length > 0 ? secret(reveal(value)) : value];
+    }),
+  );
+
 /** All strings in a value that are marked as secret. */
 export function secretTexts(value: Value, isInsideSecret = false): string[] {
   if (typeof value === "string") return isInsideSecret && value !== "" ? [value] : [];
