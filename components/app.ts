@@ -45,6 +45,7 @@ import { operatorObject } from "./kubernetes/operatorObject";
 import { rejectOtherArguments, requireArguments } from "./run/arguments";
 import { readsSecretsLabel } from "./secrets/serviceSecret";
 import { servicesMountOf } from "./vault/external";
+import { markEncryptedTexts } from "./apps/encryptedTexts";
 
 export interface AppArgs {
   /** As an entry of `hybrid:apps`. */
@@ -105,11 +106,12 @@ export class App extends pulumi.ComponentResource {
     const app = withClusterFacts(resolved.app, settings);
     const inputs = policyInputs(app, resolved.entry);
     const dependsOn = args.dependenciesOf?.(resolved);
+    const transformations = [...markEncryptedTexts(args.app)];
     super(
       resourceType.app,
       name,
       inputs,
-      dependsOn ? pulumi.mergeOptions(opts, { dependsOn }) : opts,
+      pulumi.mergeOptions(opts, { ...(dependsOn && { dependsOn }), transformations }),
     );
     const child = { parent: this };
 

@@ -21,6 +21,7 @@ import { keepFixedSettings } from "./talos/fixedConfiguration";
 import { endpointDocument } from "./talos/cluster";
 import { serializeDocument } from "./talos/document";
 import { configuredInstaller } from "./talos/installer";
+import { reportPatchEdit } from "./gate/patchEdit";
 
 /** What a node needs at each vendor. */
 interface CommonNodeArgs {
@@ -30,6 +31,10 @@ interface CommonNodeArgs {
   readonly clientConfiguration: pulumi.Output<talos.types.output.machine.ClientConfiguration>;
   /** Serialized patches of that configuration. Each is an element of its own, so a preview shows its changes. */
   readonly documents: readonly string[];
+  /** Those of `documents` that have an encrypted value. */
+  readonly secretDocuments?: readonly string[];
+  /** In place of `documents`, which depend on the deployed ones, if those are secret. */
+  readonly finalDocuments?: Promise<readonly string[]>;
   /** Replacements of `documents` whose content is known only later. */
   readonly lateDocuments?: ReadonlyMap<string, Promise<string>>;
   /** Returns the patch with the node's address, which the provider may assign. */
@@ -178,14 +183,22 @@ function applyConfiguration(
 }
 
 /** The patches with an address are separate, so that a preview shows the others while the address is unknown. */
-function configPatches(args: NodeArgs, address: pulumi.Output<string>): pulumi.Input<string>[] {
-  const { documents, lateDocuments, addressDocument } = args;
+function configPatches(
+  args: NodeArgs,
+  address: pulumi.Output<string>,
+): pulumi.Input<pulumi.Input<string>[]> {
+  const { secretDocuments = [], lateDocuments, addressDocument } = args;
   const apiServerAddress = args.firstApiServerAddress ?? address;
-  return [
-    ...documents.map((document) => lateDocuments?.get(document) ?? document),
+  const patchOf = (document: string): pulumi.Input<string> =>
+    secretDocuments.includes(document)
+      ? pulumi.secret(document)
+      : (lateDocuments?.get(document) ?? document);
+  const patchesOf = (documents: readonly string[]): pulumi.Input<string>[] => [
+    ...documents.map(patchOf),
     address.apply(addressDocument),
     apiServerAddress.apply((apiServer) => serializeDocument(endpointDocument(apiServer))),
   ];
+  return args.finalDocuments?.then(patchesOf) ?? patchesOf(args.documents);
 }
 
 /** The node's own checks come first, so that a refused change does not wait for the gate. */
@@ -200,7 +213,7 @@ function configurationHooks(
     : undefined;
   const beforeInstallation = installation ? [installation.before] : [];
   const afterInstallation = installation ? [installation.after] : [];
-  const fixedSettings = keepFixedSettings(name, node.name, isUpgrade);
+  const fixedSettings = keepFixedSettings(name, node.name, isUpgrade, reportPatchEdit);
   const rejectedReboot = mayReboot(node) ? [] : [rejectedRebootHook(name, address)];
   return talosWaitHooks(
     name,

@@ -11,7 +11,7 @@ import { dnsTokenProblems } from "./checks/dns/provider";
 import { judgingOfRun } from "./judgingOfRun";
 import { ConfigError } from "./problems/configError";
 import { joinProblems } from "./joinProblems";
-import { encryptionWarnings, hideEncrypted } from "./file/encryptedSettings";
+import { encryptionWarnings, hideEncrypted, noteOtherSecrets } from "./file/encryptedSettings";
 import { withDeployedDatabases } from "../migrations/state/databases";
 import { deployedVersions, withDeployedVersions } from "./deployed/state/versions";
 import { enabledFeatures, neededSecrets, unusedSecrets } from "./model/features/enabled";
@@ -47,6 +47,7 @@ import { type HeldVersions, parseHeldVersions } from "./deployed/state/upgradeRu
 import { coreSections, validate } from "./validate";
 import { validParts } from "./sections/values/validParts";
 import { rememberValid } from "./copiedSettings";
+import { secretsOfRun } from "./secretsOfRun";
 
 // An owner's program can test a `ConfigError` with `instanceof pulumi.RunError`.
 Object.setPrototypeOf(RunError.prototype, pulumi.RunError.prototype);
@@ -157,6 +158,7 @@ function readConfig(
   const stack = pulumi.getStack();
   const file = writtenFile(stack, features);
   if (file !== undefined) hideEncrypted(file, pulumi.runtime.getConfig);
+  noteOtherSecrets(secretsOfRun(), file);
   loadedFeatures().list = features;
   // The engine starts the program in the directory of the stack file.
   const { sections, locate } = withFilesBeside(".", readSections(config, features));

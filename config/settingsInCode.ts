@@ -15,6 +15,8 @@ import { exportedResources } from "./base/pulumi/stackState";
 import { validate } from "./validate";
 import { valueAt, valueAtPath } from "./base/values";
 import { copyProblems, rememberValid } from "./copiedSettings";
+import { noteOtherSecrets } from "./file/encryptedSettings";
+import { secretsOfRun } from "./secretsOfRun";
 
 type Written = z.input<typeof settingsSchema>;
 type Sites = NonNullable<Written["sites"]>;
@@ -107,6 +109,7 @@ export function validatedSettings(given: ClusterSettings | Settings): Settings {
     return rememberValid(given);
   }
   wordForCode();
+  noteOtherSecrets(secretsOfRun());
   throwProblems([...lateValues(given, ["settings"]), ...Object.keys(given).flatMap(misplaced)]);
   const stack = pulumi.getStack();
   // Without undefined values, as in a stack file.

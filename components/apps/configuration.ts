@@ -20,6 +20,7 @@ import { pullSecret } from "../workloads/appNames";
 import { hasSecretFiles, secretProviderClass } from "./secretFiles";
 import { type SecretSources, secretValues } from "./secrets";
 import { templateScript, templateScriptKey } from "./templates";
+import { derivedFrom } from "../kubernetes/encryptedInputs";
 
 interface Context extends SecretSources {
   readonly refresh: Settings["vault"]["refresh"];
@@ -131,7 +132,7 @@ export function appConfiguration(
     secrets: known,
     podAnnotations:
       hasSecrets || hasFiles || mountsVault || script !== undefined
-        ? { [configHashKey]: openDigest(content) }
+        ? { [configHashKey]: derivedFrom([app.files, app.templates], openDigest(content)) }
         : {},
     workloadAnnotations: {
       // The owner fills the entry in Vault, or unseals it, after the run, which must not wait for the pods.

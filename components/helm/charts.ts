@@ -6,6 +6,8 @@ import { unjoinedNodes } from "../../config/base/pulumi/restoreRun";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
 import { reportHelmOverrides } from "../overrides/report";
 import { upgradeHooks } from "./chartUpgrade";
+import { encryptedTextsIn } from "../../config/base/secrets/encryptedValues";
+import { withSecretOutputs, withSecretTexts } from "../kubernetes/encryptedInputs";
 
 /**
  * Merges `helmValues` of the stack file into the values of the program's own releases. Other releases of
@@ -26,8 +28,12 @@ export const withHelmValues =
       return undefined;
     const ours = (release.values ?? {}) as ChartValues;
     reportHelmOverrides(chart, ours, overrides);
-    const values = mergeValues(ours, overrides);
-    return { props: { ...release, values }, opts };
+    const encrypted = encryptedTextsIn(overrides);
+    const marked = withSecretTexts(overrides, (text) => encrypted.includes(text));
+    return {
+      props: { ...release, values: mergeValues(ours, marked) },
+      opts: encrypted.length > 0 ? withSecretOutputs(opts, ["values"]) : opts,
+    };
   };
 
 /** All features follow these releases, and need none of their pods. A restore must not wait for their node. */

@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as talos from "@pulumiverse/talos";
 import { type Json, textAt, valueAt } from "../../config/base/json";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
-import { exportedResources } from "../../config/base/pulumi/stackState";
+import { deployedResources, exportedResources } from "../../config/base/pulumi/stackState";
 import { nameOf, patchesOf } from "../../config/deployed/state/nodes";
 import { locationOf } from "../../config/model/nodes/labels";
 import type { MtuChain } from "../../config/model/network/mtuChain";
@@ -34,6 +34,10 @@ import { withDeployedTimeSource } from "../talos/time";
 import { heldVersionPatches } from "../talos/versions";
 import { VxlanPeers } from "../talos/vxlanPeers";
 import { ClusterNode, type NodeArgs } from "../talosNode";
+import { hasSecretPatches } from "../../config/base/pulumi/state";
+import { typeOfUrn } from "../../config/base/pulumi/urn";
+import { holdsEncrypted } from "../../config/base/secrets/encryptedValues";
+import { patchesFor } from "../../config/model/nodes/patches";
 
 export interface ClusterMembersArgs {
   readonly settings: Settings;
@@ -63,14 +67,18 @@ type Order = Pick<
 
 type NodeHooks = NonNullable<NodeArgs["hooks"]>;
 
-/** The patches of a node's machine config in the state; none for a new node. */
-function deployedPatches({ name }: NodeSettings): readonly Json[] {
-  const configuration = exportedResources()?.find(
-    (resource) =>
-      resource["type"] === resourceType.configurationApply &&
-      nameOf(textAt(resource, "urn")) === name,
-  );
-  return patchesOf(valueAt(configuration, "inputs") ?? {});
+const isConfigurationOf = ({ name }: NodeSettings, urn: string): boolean =>
+  typeOfUrn(urn) === resourceType.configurationApply && nameOf(urn) === name;
+
+/** A node's machine config in the exported state; undefined for a new node. */
+const exportedConfiguration = (node: NodeSettings): Json | undefined =>
+  exportedResources()?.find((resource) => isConfigurationOf(node, textAt(resource, "urn")));
+
+/** The patches of that machine config, also if they are secret. */
+async function decryptedPatches(node: NodeSettings): Promise<readonly Json[]> {
+  const resources = Object.entries(await deployedResources());
+  const [, configuration] = resources.find(([urn]) => isConfigurationOf(node, urn)) ?? [];
+  return patchesOf(valueAt(configuration, "outputs") ?? {});
 }
 
 /** Creates the firewall and the placement group of all VPS. */
@@ -182,16 +190,27 @@ export function clusterMembers(
   const vxlanPeers = new VxlanPeers(settings);
   const argsOf = (node: NodeSettings, order: Order, hooks: NodeHooks): NodeArgs => {
     const peer = node.role === "controlplane" ? joinAddress(settings.nodes, node.name) : undefined;
-    const deployed = (): readonly Json[] => deployedPatches(node);
-    const documents = withDeployedAdmission(
-      withDeployedTimeSource(nodeDocuments(settings, node, mtu), deployed),
-      deployed,
-    );
+    const documentsBeside = (deployed: () => readonly Json[]): readonly object[] => [
+      ...withDeployedAdmission(
+        withDeployedTimeSource(nodeDocuments(settings, node, mtu), deployed),
+        deployed,
+      ),
+      ...heldVersionPatches(node.role, upgrade),
+    ];
+    const exported = (): Json | undefined => exportedConfiguration(node);
+    const documents = documentsBeside(() => patchesOf(valueAt(exported(), "inputs") ?? {}));
     reportTalosOverrides(settings, node, documents);
+    const encrypted = patchesFor(node, settings.talosPatches).filter(holdsEncrypted);
     const common = {
       machineConfiguration: configurations[node.role],
       clientConfiguration,
-      documents: [...documents, ...heldVersionPatches(node.role, upgrade)].map(serializeDocument),
+      documents: documents.map(serializeDocument),
+      secretDocuments: encrypted.map(serializeDocument),
+      ...(hasSecretPatches(exported()) && {
+        finalDocuments: decryptedPatches(node).then((deployed) =>
+          documentsBeside(() => deployed).map(serializeDocument),
+        ),
+      }),
       lateDocuments: vxlanPeers.register(node),
       isUpgrade: upgrade !== undefined,
       addressDocument: (address: string) => serializeDocument(addressDocument(node, address)),

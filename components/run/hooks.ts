@@ -18,11 +18,43 @@ function inRun<Args, Result>(callback: (args: Args) => Result): (args: Args) => 
   });
 }
 
+/** Internal fields of an Output, which the SDK's types do not declare. */
+interface Resolvable {
+  readonly isKnown: Promise<boolean>;
+  readonly promise: () => Promise<unknown>;
+}
+
+const propertyMaps = ["oldInputs", "newInputs", "oldOutputs", "newOutputs"] as const;
+
+/** Omits unknown values. */
+async function revealed(properties: object): Promise<Readonly<Record<string, unknown>>> {
+  const entries = Object.entries(properties).map(async ([key, value]: [string, unknown]) => {
+    if (!pulumi.Output.isInstance(value)) return [key, value] as const;
+    const output = value as unknown as Resolvable;
+    return [key, (await output.isKnown) ? await output.promise() : undefined] as const;
+  });
+  return Object.fromEntries(await Promise.all(entries));
+}
+
+/** The SDK gives a hook an Output for each property that contains a secret, such as a whole `spec`. */
+const withPlainValues =
+  (callback: pulumi.ResourceHookFunction): pulumi.ResourceHookFunction =>
+  (args) => {
+    const hidden = propertyMaps.filter((key) =>
+      Object.values(args[key] ?? {}).some((value) => pulumi.Output.isInstance(value)),
+    );
+    if (hidden.length === 0) return callback(args);
+    const entries = hidden.map(async (key) => [key, await revealed(args[key] ?? {})] as const);
+    return Promise.all(entries).then((plain) =>
+      callback({ ...args, ...Object.fromEntries(plain) }),
+    );
+  };
+
 export const resourceHook = (
   name: string,
   callback: pulumi.ResourceHookFunction,
   opts?: pulumi.ResourceHookOptions,
-): pulumi.ResourceHook => new pulumi.ResourceHook(name, inRun(callback), opts);
+): pulumi.ResourceHook => new pulumi.ResourceHook(name, inRun(withPlainValues(callback)), opts);
 
 export const errorHook = (name: string, callback: pulumi.ErrorHookFunction): pulumi.ErrorHook =>
   new pulumi.ErrorHook(name, inRun(callback));

@@ -1,7 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
 import { parseAllDocuments } from "yaml";
 import { printedChange } from "../../config/problems/printedFix";
-import { isList, isObject, type Json, templateText, textAt, valueAt } from "../../config/base/json";
+import {
+  isList,
+  isObject,
+  type Json,
+  type JsonObject,
+  templateText,
+  textAt,
+  valueAt,
+} from "../../config/base/json";
 import { encryptionChange } from "../../config/model/storage/diskEncryption";
 import { formatValue } from "../../config/problems/problem";
 import { resourceHook } from "../run/hooks";
@@ -83,31 +91,18 @@ export function fixedSettingChange(
   return versionChange(...documents, pulumi.getStack());
 }
 
-/** Internal fields of an Output, which the SDK's types do not declare. */
-interface Resolvable {
-  readonly isKnown: Promise<boolean>;
-  readonly promise: () => Promise<unknown>;
-}
-
-/** Unwraps the Outputs that contain the secrets in a hook's inputs. Omits unknown values. */
-async function resolved(inputs: object = {}): Promise<Readonly<Record<string, unknown>>> {
-  const entries = Object.entries(inputs).map(async ([key, value]) => {
-    const output = pulumi.output(value) as unknown as Resolvable;
-    return [key, (await output.isKnown) ? await output.promise() : undefined] as const;
-  });
-  return Object.fromEntries(await Promise.all(entries));
-}
-
 /** Rejects changes that a running node cannot apply, also during a preview. */
 export const keepFixedSettings = (
   name: string,
   nodeName: string,
   isUpgrade = false,
+  onUpdate?: (node: string, old: JsonObject, next: JsonObject) => void,
 ): pulumi.ResourceHook =>
   resourceHook(
     `${name}-fixed-settings`,
-    async ({ oldInputs, newInputs }) => {
-      const inputs = [await resolved(oldInputs), await resolved(newInputs)] as const;
+    ({ oldInputs = {}, newInputs = {} }) => {
+      const inputs = [oldInputs, newInputs] as const;
+      onUpdate?.(nodeName, ...inputs);
       const problem = fixedSettingChange(nodeName, ...inputs, isUpgrade, pulumi.getStack());
       if (problem !== undefined) throw new Error(problem);
     },

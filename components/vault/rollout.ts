@@ -12,6 +12,7 @@ import { flavors } from "./flavors";
 import { vaultNamespace } from "./names";
 import { restartOutdatedPods } from "./restart";
 import { type VaultSettings, vaultValues } from "./values";
+import { derivedFrom } from "../kubernetes/encryptedInputs";
 
 /** With key shares, and during a change of the seal, a restarted pod waits for a person. */
 export const unsealsItself = ({ unseal, formerUnseal }: Settings["vault"]): boolean =>
@@ -65,8 +66,9 @@ export function createRollout(
     provider.connect((api) => restartOutdatedPods(api, flavors[settings.vault.flavor])),
   );
   const { by, keyNumber } = settings.vault.unseal;
+  const overrides = settings.helmValues?.[flavors[settings.vault.flavor].name];
   const annotations = {
-    [configHashKey]: digestOf(settings),
+    [configHashKey]: derivedFrom(overrides, digestOf(settings)),
     ...(by === "static" && { [unsealKeyAnnotation]: String(keyNumber) }),
   };
   new k8s.core.v1.ConfigMap(

@@ -7,13 +7,14 @@ import type { Problem } from "../problems/problem";
 import { type DecryptedConfig, decryptedConfigSync } from "../base/pulumi/cli";
 import { PulumiError } from "../base/pulumi/error";
 import { isEncrypted } from "../base/secrets/coreSecrets";
-import { fullKey } from "./stackKeys";
+import { fullKey, shortKey } from "./stackKeys";
 import { parseSection, parseStackFile } from "./stackText";
 import { leafPaths } from "./changedValues";
 import type { ParsedStackFile } from "./parsedStackFile";
 import { valueAtPath } from "../base/values";
 import type { Path } from "./yamlText";
 import { noteDecrypted } from "../problems/decrypted";
+import { dummySetting, noteEncrypted } from "../base/secrets/encryptedValues";
 
 /** Paths of the settings that `pulumi config set --secret` has encrypted. */
 export const encryptedPaths = ({ sections, features }: ParsedStackFile): readonly Path[] =>
@@ -23,28 +24,36 @@ export const encryptedPaths = ({ sections, features }: ParsedStackFile): readonl
       isEncrypted(valueAtPath(sections, path)),
   );
 
-/** The program reads settings as plain values, so their encryption ends at the stack file. */
-export const encryptionWarnings = (file: ParsedStackFile): readonly Problem[] =>
-  encryptedPaths(file).map((path) => ({
-    path: z.core.toDotPath(path),
-    message:
-      "is encrypted only in the stack file; the state and saved plans can contain it in clear",
-    ...(path[0] === "apps"
-      ? editFix(
-          "remove a password and use the application's secrets (docs/applications/apps.md); write another value in clear",
-        )
-      : editFix(
-          "write the value in clear; if it is confidential, keep it and restrict access to the state",
-        )),
-    isWarning: true,
-  }));
-
-/** Values that the program only passes on. They may be passwords, so only a deployment decrypts them. */
+/** Values that the program only passes on. They stay secret, and only a deployment decrypts them. */
 export const isPassedOn = (path: Path): boolean =>
-  /^(helmValues|talosPatches|apps\[.*\.(env|files|args|command))[.[]/.test(z.core.toDotPath(path));
+  /^(helmValues|talosPatches|apps\[.*\.(env|files|templates|args|command|healthCommand))[.[]/.test(
+    z.core.toDotPath(path),
+  );
 
-/** Stands for an encrypted value in rendered files and offline runs. */
-export const dummySetting = "dummy";
+/** The other settings decide on resources, their names and the guards, so their encryption ends at the stack file. */
+export const encryptionWarnings = (file: ParsedStackFile): readonly Problem[] =>
+  encryptedPaths(file)
+    .filter((path) => !isPassedOn(path))
+    .map((path) => ({
+      path: z.core.toDotPath(path),
+      message:
+        "is encrypted only in the stack file; the state and saved plans can contain it in clear",
+      ...editFix(
+        "encrypt only single values that stay secret (docs/reference/stack-file.md#encrypted-settings), or restrict access to the state",
+      ),
+      isWarning: true,
+    }));
+
+/** The key at which `talosPatches` or `helmValues` has a text in clear, as `pulumi config set --path` takes it. */
+export function clearOverride({ sections }: ParsedStackFile, text: string): string | undefined {
+  const { talosPatches, helmValues } = sections;
+  const found = leafPaths({ talosPatches, helmValues }).find(
+    (path) => valueAtPath(sections, path) === text,
+  );
+  return found && fullKey(z.core.toDotPath(found));
+}
+
+export { dummySetting };
 
 /** Keeps the encrypted settings of a file out of messages. @param read gives the decrypted text of a whole key */
 export function hideEncrypted(
@@ -53,8 +62,32 @@ export function hideEncrypted(
 ): void {
   for (const path of encryptedPaths(file)) {
     const value = valueAtPath(parseSection(read(fullKey(String(path[0])))), path.slice(1));
-    if (typeof value === "string" && value !== dummySetting)
-      noteDecrypted(z.core.toDotPath(path), value);
+    if (value === dummySetting) continue;
+    if (typeof value === "string") noteDecrypted(z.core.toDotPath(path), value);
+    if (isPassedOn(path)) noteEncrypted(value);
+  }
+}
+
+/**
+ * Notes the secrets of a run that its stack file does not show: those of `--config-file`, of a section that is encrypted
+ * as a whole, and of an own program.
+ *
+ * @param secrets the decrypted text of each key that is or contains a secret
+ */
+export function noteOtherSecrets(
+  secrets: Readonly<Record<string, string>>,
+  file?: ParsedStackFile,
+): void {
+  const shown = (file === undefined ? [] : encryptedPaths(file))
+    .filter((path) => path.length > 1)
+    .map(([section]) => fullKey(String(section)));
+  const noteBelow = (value: unknown, path: Path): void => {
+    for (const leaf of leafPaths(value))
+      if (isPassedOn([...path, ...leaf])) noteEncrypted(valueAtPath(value, leaf));
+  };
+  for (const [key, text] of Object.entries(secrets)) {
+    if (!key.startsWith(fullKey(""))) noteEncrypted([text, parseSection(text)]);
+    else if (!shown.includes(key)) noteBelow(parseSection(text), [shortKey(key)]);
   }
 }
 

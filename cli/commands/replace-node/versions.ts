@@ -7,6 +7,7 @@ import { configurationUrn } from "../../deploy/nodes/health";
 import { Journal } from "../../deploy/nodes/upgradeJournal";
 import type { UpgradeTarget } from "../../deploy/nodes/upgradeSteps";
 import type { DeployedNode } from "../../stack/cluster/fromState";
+import { unwrapSecrets } from "../../../config/base/pulumi/state";
 
 /**
  * A new node gets the versions of the stack file, so it would be upgraded without the checks of an upgrade.
@@ -43,7 +44,7 @@ export function schematicRefusals(context: NodeContext, node: DeployedNode): rea
       resources.find(({ urn }) => urn === configurationUrn(context, otherNode.name)),
     )
     .map((configuration) =>
-      schematicIdOf(configuredInstaller(configuration?.inputs?.["configPatches"])),
+      schematicIdOf(configuredInstaller(unwrapSecrets(configuration?.inputs?.["configPatches"]))),
     )
     .find((id) => id !== "" && id !== wanted);
   if (old === undefined) return [];

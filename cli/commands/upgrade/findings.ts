@@ -1,17 +1,14 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { nodeDocuments } from "../../../components/talos/machineDocuments";
-import { isHeldVersionPatch } from "../../../components/talos/versions";
-import type { Json } from "../../../config/base/json";
+import { editedPatches } from "../../../components/gate/patchEdit";
 import { upgradeVariable, wholeUpgradeVariable } from "../../../config/base/pulumi/repairRun";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { factsVariable, parseFacts } from "../../../config/base/pulumi/runFacts";
+import { factsVariable, parseFacts, type RunFact } from "../../../config/base/pulumi/runFacts";
 import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
-import { patchesOf } from "../../../config/deployed/state/nodes";
 import { type ClusterVersions, deployedVersions } from "../../../config/deployed/state/versions";
 import { clusterMtu } from "../../../config/model/network/mtuChain";
 import type { NodeSettings, Settings } from "../../../config/sections/settings";
-import { readPlan } from "../../deploy/guard/readPlan";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { configurationUrn } from "../../deploy/nodes/health";
 import { pulumiOf } from "../../deploy/nodes/programs";
@@ -28,19 +25,27 @@ export const wholeStack = {
   variables: { ...onlyNodes.variables, [wholeUpgradeVariable]: "true" },
 } as const;
 
+function previewFacts(
+  context: NodeContext,
+  args: readonly string[],
+  options: { readonly variables: Readonly<Record<string, string>>; readonly isShown?: boolean },
+): Promise<readonly RunFact[]> {
+  return withTemporaryFolder("upgrade", async (folder) => {
+    const file = path.join(folder, "facts.json");
+    const variables = { ...options.variables, [factsVariable]: file };
+    await pulumiOf(context, { ...options, variables }).runOrFail(args);
+    return parseFacts(existsSync(file) ? readFileSync(file, "utf8") : "");
+  });
+}
+
 /** Previews the whole stack with the policy pack. @returns the findings at which `hybrid up` would stop */
-export function previewFindings(
+export async function previewFindings(
   context: NodeContext,
   isShown: boolean,
 ): Promise<readonly string[]> {
-  return withTemporaryFolder("upgrade", async (folder) => {
-    const file = path.join(folder, "facts.json");
-    const variables = { ...wholeStack.variables, [factsVariable]: file };
-    const args = ["preview", "--suppress-outputs", "--suppress-progress", ...policyPack];
-    await pulumiOf(context, { variables, isShown }).runOrFail(args);
-    const facts = parseFacts(existsSync(file) ? readFileSync(file, "utf8") : "");
-    return [...new Set(facts.flatMap(({ finding }) => finding ?? []))];
-  });
+  const args = ["preview", "--suppress-outputs", "--suppress-progress", ...policyPack];
+  const facts = await previewFacts(context, args, { ...wholeStack, isShown });
+  return [...new Set(facts.flatMap(({ finding }) => finding ?? []))];
 }
 
 export const findingsText = ({ stack }: NodeContext, findings: readonly string[]): string =>
@@ -60,42 +65,19 @@ export function versionTargets(context: NodeContext): readonly string[] {
   ].flatMap((target) => ["--target", target]);
 }
 
-/** Each patch as a text. The installer and the held versions belong to the upgrade. */
-const textsOf = (patches: readonly unknown[]): ReadonlySet<string> =>
-  new Set(
-    patches
-      .filter((patch) => !isHeldVersionPatch(patch))
-      .map((patch) =>
-        JSON.stringify(patch, (key, value: unknown) => {
-          if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
-          const entries = Object.entries(value).filter(
-            ([name]) => key !== "install" || name !== "image",
-          );
-          return Object.fromEntries(
-            entries.toSorted(([left], [right]) => left.localeCompare(right)),
-          );
-        }),
-      ),
-  );
-
-const difference = (left: ReadonlySet<string>, right: ReadonlySet<string>): readonly string[] =>
-  [...left, ...right].filter((text) => left.has(text) !== right.has(text));
-
-/** Whether the patches of a node differ in more than what follows from the versions. */
+/** Whether the patches of a node differ in more than what follows from the versions. @param edited of `editedPatches` */
 export function hasOtherEdit(
   settings: Settings,
   node: NodeSettings,
-  patches: { readonly before: readonly Json[]; readonly after: readonly Json[] },
+  edited: readonly string[],
   versions: { readonly before: Partial<ClusterVersions>; readonly after: Partial<ClusterVersions> },
 ): boolean {
-  const documentsAt = (own: Partial<ClusterVersions>): ReadonlySet<string> => {
+  const documentsAt = (own: Partial<ClusterVersions>): readonly object[] => {
     const cluster = { ...settings.cluster, ...versions.before, ...own };
-    return textsOf(nodeDocuments({ ...settings, cluster }, node, clusterMtu(settings.sites)));
+    return nodeDocuments({ ...settings, cluster }, node, clusterMtu(settings.sites));
   };
-  const ofVersions = difference(documentsAt({}), documentsAt(versions.after));
-  return difference(textsOf(patches.before), textsOf(patches.after)).some(
-    (text) => !ofVersions.includes(text),
-  );
+  const ofVersions = editedPatches(documentsAt({}), documentsAt(versions.after));
+  return edited.some((digest) => !ofVersions.includes(digest));
 }
 
 /** A machine config is applied as a whole, so an upgrade cannot leave out another edit of it. */
@@ -104,22 +86,14 @@ export async function machineEditRefusals(
   target: UpgradeTarget,
 ): Promise<readonly string[]> {
   const { settings, resources, stack, command } = context;
-  const args = ["preview", "--json", "--show-sames"];
-  const variables = { ...onlyNodes.variables, PULUMI_ENABLE_STREAMING_JSON_PREVIEW: "false" };
-  const plan = readPlan(await pulumiOf(context, { variables }).runOrFail(args));
+  const facts = await previewFacts(context, ["preview"], onlyNodes);
   const versions = { before: deployedVersions(resources) ?? {}, after: target };
-  const edited = settings.nodes.filter((node) => {
-    const { before, after } =
-      plan.resources.find(
-        ({ type, name }) => type === resourceType.configurationApply && name === node.name,
-      ) ?? {};
-    if (before === undefined || after === undefined) return false;
-    const patches = {
-      before: patchesOf(before.inputs as Json),
-      after: patchesOf(after.inputs as Json),
-    };
-    return hasOtherEdit(settings, node, patches, versions);
-  });
+  const edited = settings.nodes.filter((node) =>
+    facts.some(
+      ({ patchEdit }) =>
+        patchEdit?.node === node.name && hasOtherEdit(settings, node, patchEdit.digests, versions),
+    ),
+  );
   if (edited.length === 0) return [];
   return [
     `the machine config of ${edited.map(({ name }) => name).join(", ")} has a change besides the versions, which an upgrade does not deploy while a finding stands. ` +

@@ -14,6 +14,7 @@ import type { UpgradeStep, UpgradeTarget } from "../../deploy/nodes/upgradeSteps
 import { deprecatedApisIn } from "./deprecatedApis";
 import { type DrainForecast, forecastDrain, readDrainObjects } from "./drainForecast";
 import { onlyNodes } from "./findings";
+import { unwrapSecrets } from "../../../config/base/pulumi/state";
 
 export async function healthRefusals(context: NodeContext): Promise<readonly string[]> {
   const problems = await healthProblems(context);
@@ -97,7 +98,7 @@ export function patchEdits(
     settings.nodes.flatMap((node) => {
       const urn = configurationUrn(context, node.name);
       const before = patchesOf(
-        (resources.find((resource) => resource.urn === urn)?.inputs ?? {}) as Json,
+        unwrapSecrets(resources.find((resource) => resource.urn === urn)?.inputs ?? {}) as Json,
       );
       const after = nodeDocuments(settings, node, clusterMtu(settings.sites)) as readonly Json[];
       return before.length > 0 ? [[node.name, { before, after }] as const] : [];

@@ -22,6 +22,7 @@ import {
   type Subject,
 } from "./events";
 import { rebootLines } from "./reboots";
+import { containersIn } from "../../../config/deployed/apps/images";
 
 /*
  * A plan in the words of the stack file: applications, nodes and features. A placeholder can stand in the place of any
@@ -56,9 +57,8 @@ function newAppText(name: string, own: readonly PreviewedChange[], all: PreviewE
   const workload = own.find(
     (change) => isWorkload(change) && textAt(change.after, "metadata", "name") === name,
   );
-  const pod = valueAt(workload?.after, "spec", "template", "spec");
   const image = textAt(
-    objectsAt(pod, "containers").find((container) => container["name"] === name),
+    containersIn(workload?.after).find((container) => container["name"] === name),
     "image",
   );
   const hostnames = own.flatMap(({ after }) => toStrings(valueAt(after, "spec", "hostnames")));
@@ -228,7 +228,7 @@ function permitsOf(inputs: Json): readonly string[] {
     ...objectsAt(pod, "volumes")
       .flatMap((volume) => textAt(volume, "hostPath", "path") || [])
       .map((path) => `uses ${path} of its node`),
-    ...[...objectsAt(pod, "containers"), ...objectsAt(pod, "initContainers")]
+    ...containersIn(inputs)
       .flatMap((container) =>
         toStrings(valueAt(container, "securityContext", "capabilities", "add")),
       )

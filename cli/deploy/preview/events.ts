@@ -2,7 +2,7 @@ import { type ClusterVersions, deployedVersions } from "../../../config/deployed
 import { type Json, objectAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { gatewayName } from "../../../config/model/network/gatewayListeners";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import type { RunFact } from "../../../config/base/pulumi/runFacts";
+import type { PatchEffect, RunFact } from "../../../config/base/pulumi/runFacts";
 import { nameOfUrn, typeOfUrn } from "../../../config/base/pulumi/urn";
 import { toStrings } from "../../../config/base/values";
 import { dueChanges } from "../../../migrations/steps";
@@ -58,6 +58,8 @@ export interface PreviewedChange {
   readonly properties: readonly string[];
   /** A deletion that only removes it from the state. */
   readonly isRetained: boolean;
+  /** Of a machine config, whose inputs the preview may hide. */
+  readonly patchEdit?: PatchEffect | undefined;
 }
 
 /** A changed key of an application, a node, or another section of the stack file. */
@@ -270,6 +272,9 @@ export function readEvents(log: string, facts: readonly RunFact[] = []): Preview
         name: lastPart(urn, ":"),
         kind: lastPart(type, ":"),
         properties: Object.keys(objectAt(step, "detailedDiff")),
+        ...(type === resourceType.configurationApply && {
+          patchEdit: facts.find(({ patchEdit }) => patchEdit?.node === nameOfUrn(urn))?.patchEdit,
+        }),
         isRetained:
           operation === "delete" &&
           { ...objectAt(step, "old"), ...migrated.get(urn) }.retainOnDelete === true,

@@ -17,14 +17,14 @@ const texts = {
 
 type Outcome = keyof typeof texts | "runs";
 
-function outcomeOfConfig({ before, after }: PreviewedChange): Outcome {
+function outcomeOfConfig({ before, after, patchEdit }: PreviewedChange): Outcome {
   const [old, next] = [patchesOf(before), patchesOf(after)];
-  if (needsReboot(old, next))
+  if (patchEdit?.reboots ?? needsReboot(old, next))
     return textAt(after, "applyMode") === "no_reboot" ? "refuses" : "reboots";
   const isRebooting = isRebootingTalos(next) ?? isRebootingTalos(old);
   // A preview hides a secret patch, and does not know all others.
   const isReadable = next.length > 0 && [...old, ...next].every(isObject);
-  return isRebooting === false || isReadable ? "runs" : "perhaps";
+  return isRebooting === false || isReadable || patchEdit !== undefined ? "runs" : "perhaps";
 }
 
 /** Undefined for a change of something else than a running node. */
@@ -59,8 +59,10 @@ export function rebootLines(updates: readonly PreviewedChange[]): readonly strin
 
 function waitingOf(change: PreviewedChange): readonly string[] {
   const { type, before, after } = change;
-  if (type === resourceType.configurationApply)
-    return outcomeOf(change) === "runs" ? changesAtBoot(patchesOf(before), patchesOf(after)) : [];
+  if (type === resourceType.configurationApply) {
+    if (outcomeOf(change) !== "runs") return [];
+    return change.patchEdit?.waiting ?? changesAtBoot(patchesOf(before), patchesOf(after));
+  }
   if (type !== resourceType.homeVm) return [];
   const changed = (name: (value: number) => string, ...keys: readonly string[]) =>
     numberAt(before, ...keys) === numberAt(after, ...keys) ? [] : [name(numberAt(after, ...keys))];

@@ -8,7 +8,18 @@ import { appendFileSync } from "node:fs";
 /** Environment variable with the path of that file. */
 export const factsVariable = "HYBRID_FACTS_FILE";
 
+/** What an update of the patches of its machine config does to a node. */
+export interface PatchEffect {
+  readonly node: string;
+  readonly reboots: boolean;
+  /** The changes that only a later reboot puts into effect. */
+  readonly waiting: readonly string[];
+  /** Of the added and the removed patches. */
+  readonly digests: readonly string[];
+}
+
 export interface RunFact {
+  readonly patchEdit?: PatchEffect;
   /** The net sum of the bill, if every item has a price. */
   readonly monthlyEuros?: number;
   /** The sum of the other items, if some have none. */

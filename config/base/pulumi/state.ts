@@ -2,6 +2,7 @@ import { z } from "zod";
 import { signatureKey } from "./engineValues";
 import { resourceType } from "./resourceTypes";
 import { PulumiError } from "./error";
+import { valueAt } from "../values";
 
 /** A resource in the state. */
 export interface StateResource {
@@ -69,6 +70,10 @@ export function unwrapSecrets(value: unknown): unknown {
   }
   return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, unwrapSecrets(part)]));
 }
+
+/** Whether the state hides the patches of a machine config. It hides all of them if one is a secret. */
+export const hasSecretPatches = (configuration: unknown): boolean =>
+  valueAt(configuration, "inputs", "configPatches", signatureKey) !== undefined;
 
 /** The outputs in a decrypted state, as `pulumi stack output --show-secrets` prints them. */
 export const outputsIn = ({ deployment }: ExportedState): Readonly<Record<string, unknown>> =>

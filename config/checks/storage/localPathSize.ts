@@ -8,6 +8,7 @@ import type { NodeSettings } from "../../sections/settings";
 import { serverTypes } from "../../sections/values/serverTypes";
 import type { ValidParts } from "../../sections/values/validParts";
 import { type Check, nodesOf } from "../common/check";
+import { hasSecretPatches } from "../../base/pulumi/state";
 
 /** Talos creates no smaller EPHEMERAL. */
 const smallestEphemeralMiB = 2_048;
@@ -26,9 +27,11 @@ const hasPartition =
   ({ name = "", localPathGiB = 0 }: ValidParts<NodeSettings>) =>
   (resource: JsonObject): boolean =>
     textAt(resource, "urn").endsWith(`${resourceType.configurationApply}::${name}`) &&
-    toStrings(valueAt(resource, "inputs", "configPatches")).some((patch) =>
-      patch.includes(` ${localPathGiB}GiB`),
-    );
+    // Another guard refuses a changed size.
+    (hasSecretPatches(resource) ||
+      toStrings(valueAt(resource, "inputs", "configPatches")).some((patch) =>
+        patch.includes(` ${localPathGiB}GiB`),
+      ));
 
 /** Rejects the creation of a local-path volume that leaves too little disk space for the system. */
 export const localPathSize: Check = (settings) =>

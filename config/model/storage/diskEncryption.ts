@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../base/json";
+import { dummySetting } from "../../base/secrets/encryptedValues";
 
 /** Talos derives the key from the machine's UUID, so a node boots without a TPM, a key server or a person. */
 export const nodeEncryption = { provider: "luks2", keys: [{ slot: 0, nodeID: {} }] } as const;
@@ -46,6 +47,12 @@ function keysByVolume(documents: readonly Json[]): ReadonlyMap<string, readonly 
   );
 }
 
+/** A command does not decrypt a passphrase, so only the deployment compares it. */
+const isSameKey = (deployed: Json, wanted: Json): boolean =>
+  isDeepStrictEqual(deployed, wanted) ||
+  (textAt(wanted, "static", "passphrase") === dummySetting &&
+    textAt(deployed, "static", "passphrase") !== "");
+
 /**
  * Describes a change after which existing volumes would not open; undefined for any other. Talos accepts
  * such a change, and fails at the next boot. The text has no key, because a key can be a passphrase.
@@ -58,7 +65,7 @@ export function encryptionChange(
   const changes = [...keysByVolume(before)].flatMap(([id, old]) => {
     const keys = wanted.get(id) ?? old;
     if (old.length === 0) return keys.length === 0 ? [] : { id, has: "plain", got: "encryption" };
-    if (old.some((key) => keys.some((other) => isDeepStrictEqual(key, other)))) return [];
+    if (old.some((key) => keys.some((other) => isSameKey(key, other)))) return [];
     return { id, has: "encrypted", got: keys.length === 0 ? "no encryption" : "only other keys" };
   });
   const [first] = changes;

@@ -6,6 +6,7 @@ import { newestTalos, previousTalos } from "../../../config/base/versions";
 import { clusterMtu } from "../../../config/model/network/mtuChain";
 import type { NodeSettings, Settings } from "../../../config/sections/settings";
 import { settings } from "../../support/settings";
+import { editedPatches } from "../../../components/gate/patchEdit";
 
 const versions = {
   before: { talosVersion: previousTalos, kubernetesVersion: "v1.35.0" },
@@ -25,7 +26,7 @@ function editedRoles(deployed: object, wanted: object): readonly string[] {
   const edited = next.nodes.filter((node) => {
     const held = heldVersionPatches(node.role, { apiServer: "v1.35.0", kubelet: "v1.35.0" });
     const before = [...patchesOf(old, node), ...(held as readonly Json[])];
-    return hasOtherEdit(next, node, { before, after: patchesOf(next, node) }, versions);
+    return hasOtherEdit(next, node, editedPatches(before, patchesOf(next, node)), versions);
   });
   return [...new Set(edited.map(({ role }) => role))];
 }
