@@ -1,6 +1,6 @@
 import path from "node:path";
 import { type Policies, PolicyPack, type PolicyPackConfig } from "@pulumi/policy";
-import { hideEncrypted } from "../config/file/encryptedSettings";
+import { clearOverride, hideEncrypted } from "../config/file/encryptedSettings";
 import type { Features } from "../config/model/features/feature";
 import { featureFile } from "../config/model/features/featureFile";
 import { resourcesSync } from "../config/base/pulumi/cli";
@@ -24,11 +24,21 @@ import {
 } from "./engine/stackConfiguration";
 import { suppressUnknownWarnings } from "./engine/suppressUnknownWarnings";
 import { rulesWith } from "./rules";
+import type { ParsedStackFile } from "../config/file/parsedStackFile";
 
 /** The empty state of an offline preview says nothing about the real stack. */
 function deployedResources(stack: string): readonly StateResource[] | undefined {
   const resources = resourcesSync({ stack, cwd: projectDirectory() });
   return isSimulated() && resources?.length === 0 ? undefined : resources;
+}
+
+function writtenFile(stack: string, features: Features): ParsedStackFile | undefined {
+  try {
+    return readStackFileAt(path.join(projectDirectory(), `Pulumi.${stack}.yaml`), features);
+  } catch {
+    // Settings in code need no stack file, and the program refuses an unreadable one.
+    return undefined;
+  }
 }
 
 /**
@@ -43,18 +53,15 @@ export function servePack(features: Features, directory?: string): void {
   onStackConfiguration((config, stack, { organization, isUpdate }) => {
     // A backend without organizations reports this name.
     const prefix = ["", "organization"].includes(organization) ? "" : `${organization}/`;
+    const file = writtenFile(stack, features);
+    if (file !== undefined) hideEncrypted(file, (key) => config[key]);
     setCurrentStack({
       isUpdate,
+      clearOverride: (text) => file && clearOverride(file, text),
       patchedFields: () => patchedFieldsIn(config, features),
       statedNodes: parseSection(config["hybrid:nodes"]),
       deployed: () => deployedResources(prefix + stack),
     });
-    try {
-      const file = readStackFileAt(path.join(projectDirectory(), `Pulumi.${stack}.yaml`), features);
-      hideEncrypted(file, (key) => config[key]);
-    } catch {
-      // Settings in code need no stack file, and the program refuses an unreadable one.
-    }
     const enabled = declaredFeatures(config, features);
     setEnabledFeatures(enabled);
     const rules = rulesWith(

@@ -6,6 +6,8 @@ interface CurrentStack {
   readonly statedNodes?: unknown;
   /** The fields of `hybrid:talosPatches` that a key of the stack file owns. */
   readonly patchedFields?: () => readonly PatchedField[];
+  /** The key at which `hybrid:talosPatches` or `hybrid:helmValues` of the stack file has a text in clear. */
+  readonly clearOverride?: (text: string) => string | undefined;
   /** False in a preview. */
   readonly isUpdate?: boolean;
   /**

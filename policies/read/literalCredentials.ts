@@ -67,8 +67,12 @@ export function holdsCredential(fileName: string, text: string): boolean {
   return holdsPrivateKey(text) || literalAssignment.test(literals);
 }
 
-/** Calls `visit` with the path of every literal credential in a record. */
-export function eachLiteral(value: unknown, visit: (path: string) => void, path = ""): void {
+/** Calls `visit` with the path and the text of every literal credential in a record. */
+export function eachLiteral(
+  value: unknown,
+  visit: (path: string, text: string) => void,
+  path = "",
+): void {
   if (Array.isArray(value)) {
     collectUnknowns(
       elementReaders(value).map((read, index) => () => {
@@ -84,7 +88,7 @@ export function eachLiteral(value: unknown, visit: (path: string) => void, path 
       const child = value[key];
       const at = path === "" ? key : `${path}.${key}`;
       if (typeof child !== "string") eachLiteral(child, visit, at);
-      else if (child !== "" && (isCredentialName(key) || holdsPrivateKey(child))) visit(at);
+      else if (child !== "" && (isCredentialName(key) || holdsPrivateKey(child))) visit(at, child);
     },
   );
 }

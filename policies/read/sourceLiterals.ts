@@ -35,9 +35,11 @@ function sourceFiles(directory: string): readonly string[] {
 let sources: readonly { readonly file: string; readonly text: string }[] | undefined;
 
 /** Whether a text contains a value as a literal of TypeScript, or as a value of YAML. */
-function containsLiteral(text: string, value: string): boolean {
+function containsLiteral(file: string, text: string, value: string): boolean {
   const quoted = ['"', "'", "`"].some((quote) => text.includes(`${quote}${value}${quote}`));
-  return quoted || text.includes(JSON.stringify(value)) || text.includes(`: ${value}\n`);
+  const ends = /\.ya?ml$/.test(file) ? ["\n", "\r", ",", "}", " }", " #"] : ["\n"];
+  const isPlain = ends.some((end) => text.includes(`: ${value}${end}`));
+  return quoted || isPlain || text.includes(JSON.stringify(value));
 }
 
 /**
@@ -49,8 +51,8 @@ export function fileWithLiteral(value: string): string | undefined {
   sources ??= sourceFiles(root).map((file) => ({ file, text: readFileSync(file, "utf8") }));
   const decoded = Buffer.from(value, "base64").toString("utf8");
   const isBase64 = Buffer.from(decoded, "utf8").toString("base64") === value;
-  const found = sources.find(({ text }) =>
-    [value, ...(isBase64 ? [decoded] : [])].some((form) => containsLiteral(text, form)),
+  const found = sources.find(({ file, text }) =>
+    [value, ...(isBase64 ? [decoded] : [])].some((form) => containsLiteral(file, text, form)),
   );
   return found && path.relative(root, found.file);
 }

@@ -7,6 +7,24 @@ import { checkEach, collectUnknowns } from "../../engine/unknown";
 import { referencesIn } from "../../../config/model/apps/variables";
 import { elementReaders, isRecord, toStrings, toText, valueAt } from "../../../config/base/values";
 import { eachContainer, eachWorkload } from "../../read/workloads";
+import { credentialsIn } from "../../read/patchCredentials";
+import { machineDocuments } from "../../read/machineDocuments";
+import { fileWithLiteral } from "../../read/sourceLiterals";
+import { currentStack } from "../../engine/currentStack";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { isSimulated } from "../../../config/base/pulumi/simulatedRun";
+import { dummySetting, holdsEncrypted } from "../../../config/base/secrets/encryptedValues";
+
+/** An offline preview and the lab have a dummy in place of each encrypted value. */
+const isEncrypted = (text: string): boolean =>
+  holdsEncrypted(text) || (isSimulated() && text === dummySetting);
+
+/** Whether the program marks a text as secret. A provider marks a whole list if one of its texts is a secret. */
+function isMarked(props: object, path: string, text: string): boolean {
+  if (!isSecretAt(props, path)) return false;
+  if (!path.includes("[")) return true;
+  return currentStack().clearOverride?.(text) === undefined && fileWithLiteral(text) === undefined;
+}
 
 /**
  * Everybody with read access to the cluster can read a ConfigMap, a variable and the values of a
@@ -15,7 +33,7 @@ import { eachContainer, eachWorkload } from "../../read/workloads";
 export const credentialsAreNotLiterals = releaseRule(
   {
     name: "credentials-are-not-literals",
-    description: "No ConfigMap, environment variable or chart value contains a credential.",
+    description: "No ConfigMap, variable, chart value or Talos patch has a credential in clear.",
     severity: "critical",
     remediationSteps:
       "replace the credential, store the new one in a Secret, and refer to the Secret.",
@@ -67,11 +85,25 @@ export const credentialsAreNotLiterals = releaseRule(
       () => {
         const release = releaseOf(resource);
         if (release === undefined) return;
-        eachLiteral(release.value(""), (path) => {
+        eachLiteral(release.value(""), (path, text) => {
           // The value is encrypted in the stack file, and the chart puts it into a Secret.
-          if (isSecretAt(props, `values.${path}`)) return;
+          if (isEncrypted(text) || isMarked(props, `values.${path}`, text)) return;
           found(release.subject, `values ${path}`);
         });
+      },
+      () => {
+        if (type !== resourceType.configurationApply) return;
+        for (const document of machineDocuments(resource).documents) {
+          for (const [path, text] of credentialsIn(document)) {
+            if (isEncrypted(text) || isMarked(props, "configPatches[]", text)) continue;
+            report({
+              subject: `machine config '${name}'`,
+              actual: `has a credential in clear in ${path}`,
+              expected: "an encrypted value",
+              fix: `encrypt it with "pulumi config set --secret --path '${currentStack().clearOverride?.(text) ?? "<key>"}'", and then rotate it (docs/reference/stack-file.md#encrypted-settings).`,
+            });
+          }
+        }
       },
       () => {
         if (!type.startsWith("hybrid:")) return;
