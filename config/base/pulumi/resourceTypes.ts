@@ -20,6 +20,8 @@ export const resourceType = {
   primaryIp: "hcloud:index/primaryIp:PrimaryIp",
   floatingIp: "hcloud:index/floatingIp:FloatingIp",
   loadBalancer: "hcloud:index/loadBalancer:LoadBalancer",
+  loadBalancerService: "hcloud:index/loadBalancerService:LoadBalancerService",
+  loadBalancerTarget: "hcloud:index/loadBalancerTarget:LoadBalancerTarget",
   sshKey: "hcloud:index/sshKey:SshKey",
   kubernetesProvider: "pulumi:providers:kubernetes",
   claim: "kubernetes:core/v1:PersistentVolumeClaim",

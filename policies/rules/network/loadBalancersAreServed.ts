@@ -1,8 +1,10 @@
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { closedTargetPorts } from "../../read/closedTargetPorts";
 import { eachObject } from "../../read/kubernetesObjects";
 import { loadBalancerPaths } from "../../read/loadBalancerServices";
 import { releaseOf } from "../../read/releases";
-import { type Finding, programRule } from "../../engine/rule";
-import { collectUnknowns } from "../../engine/unknown";
+import { type Finding, type Program, programRule, type Report } from "../../engine/rule";
+import { checkEach, collectUnknowns } from "../../engine/unknown";
 import { valueAt } from "../../../config/base/values";
 
 const controllers =
@@ -12,17 +14,38 @@ const controllers =
 const namespaceOfPool = (pool: unknown): unknown =>
   valueAt(pool, "spec", "serviceSelector", "matchLabels", "io.kubernetes.service.namespace");
 
+/** A load balancer whose targets are behind a closed port costs money, and serves nothing. */
+function checkTargetPorts(program: Program, report: Report): void {
+  const services = program.resources.filter(
+    ({ type }) => type === resourceType.loadBalancerService,
+  );
+  checkEach(services, (service) => {
+    for (const { port, nodes } of closedTargetPorts(service, program)) {
+      report({
+        subject: `load balancer service '${service.name}' port ${port}/tcp`,
+        actual: `is closed in the firewall of ${nodes.join(", ")}`,
+        expected: "an open port",
+        fix: `remove the load balancer, and publish the service with \`publicRoute\`. Or list ${port}/tcp beside 80/tcp and 443/tcp in \`hybrid:network.publishedPorts\`, which opens it to everyone.`,
+        offersExemption: true,
+        urn: service.urn,
+      });
+    }
+  });
+}
+
 /** Without a controller, the Service never gets an address, and `pulumi up` waits for it until it fails. */
 export const loadBalancersAreServed = programRule(
   {
     name: "load-balancers-are-served",
-    description: "A Service of type LoadBalancer has a controller that gives it an address.",
+    description:
+      "A Service of type LoadBalancer has a controller that gives it an address. The firewall opens the ports to which a load balancer forwards.",
     severity: "high",
     remediationSteps:
       "use the type ClusterIP, and publish the service with an HTTPRoute on the shared Gateway.",
     thresholds: {},
   },
-  ({ inputs }, _settings, report) => {
+  (program, _settings, report) => {
+    const { inputs } = program;
     /** Namespaces whose Services get an address; undefined stands for all. */
     const served = new Set<unknown>();
     const found: (Finding & { readonly namespace: () => string | undefined })[] = [];
@@ -65,6 +88,9 @@ export const loadBalancersAreServed = programRule(
         for (const { namespace, ...finding } of found) {
           if (served.size === 0 || !served.has(namespace())) report(finding);
         }
+      },
+      () => {
+        checkTargetPorts(program, report);
       },
     ]);
   },

@@ -1,8 +1,8 @@
 import { covers } from "../../../config/model/network/gatewayListeners";
-import { issuerKeys } from "../../read/issuers";
+import { issuerKeys, requestedIssuer } from "../../read/issuers";
 import { eachObject, type KubernetesObject } from "../../read/kubernetesObjects";
 import { listAt } from "../../../config/base/lists";
-import { programRule, type Report } from "../../engine/rule";
+import { type Program, programRule, type Report } from "../../engine/rule";
 import { checkEach, collectUnknowns } from "../../engine/unknown";
 import { tlsAtProxyKey } from "../../../config/model/network/gatewayListeners";
 import {
@@ -19,6 +19,42 @@ const hasIssuer = (object: unknown): boolean =>
 function requireIssuer({ object, subject }: KubernetesObject, report: Report): void {
   if (hasIssuer(object)) return;
   report({ subject, actual: "has no issuer", expected: "cert-manager.io/cluster-issuer" });
+}
+
+/** Without a ClusterIssuer in the program, something else manages the issuers. */
+function checkIssuersExist(inputs: Program["inputs"], report: Report): void {
+  const issuers: KubernetesObject[] = [];
+  checkEach(inputs, (resource) => {
+    eachObject(resource, (object) => {
+      if (object.group === "cert-manager.io" && object.kind.endsWith("Issuer"))
+        issuers.push(object);
+    });
+  });
+  const ofCluster = issuers.filter(({ kind }) => kind === "ClusterIssuer");
+  if (ofCluster.length === 0) return;
+  checkEach(inputs, (resource) => {
+    eachObject(resource, (user) => {
+      const wanted = requestedIssuer(user);
+      if (wanted === undefined) return;
+      // The namespace comes last, because it can be unknown.
+      const isWanted = (issuer: KubernetesObject): boolean =>
+        issuer.kind === wanted.kind &&
+        issuer.name === wanted.name &&
+        (issuer.kind === "ClusterIssuer" || issuer.namespace === user.namespace);
+      if (issuers.some(isWanted)) return;
+      report({
+        subject: user.subject,
+        actual: `names the ${wanted.kind} ${formatJson(wanted.name)}, which the program does not create`,
+        expected: ofCluster
+          .map(({ name }) => `ClusterIssuer ${name}`)
+          .toSorted()
+          .join(" or "),
+        fix: "name one of these issuers, or create yours in the program.",
+        offersExemption: true,
+        urn: resource.urn,
+      });
+    });
+  });
 }
 
 function checkIngress(ingress: KubernetesObject, report: Report): void {
@@ -161,7 +197,7 @@ export const publishedNamesHaveCertificates = programRule(
   {
     name: "published-names-have-certificates",
     description:
-      "Routes and Ingresses are served only with TLS, and an issuer provides their certificates.",
+      "Routes and Ingresses are served only with TLS, and an existing issuer provides their certificates.",
     severity: "high",
     remediationSteps:
       "give the listener or Ingress a certificate and the annotation `cert-manager.io/cluster-issuer`. Without an ingress controller, replace the Ingress with `publicRoute`.",
@@ -204,6 +240,9 @@ export const publishedNamesHaveCertificates = programRule(
       },
       () => {
         collectUnknowns(routes);
+      },
+      () => {
+        checkIssuersExist(inputs, report);
       },
     ]);
   },

@@ -1,7 +1,9 @@
 import type { PolicyResource } from "@pulumi/policy";
 import { isNodeMachine } from "../../read/ancestry";
 import { attachedFirewalls } from "../../read/attachedFirewalls";
-import { type Report, stackRule } from "../../engine/rule";
+import { isSelectedByLabel, nodeServers, refersTo } from "../../read/selectedServers";
+import { elementReaders, toStrings, valueAt } from "../../../config/base/values";
+import { type Program, programRule, type Report } from "../../engine/rule";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { checkEach } from "../../engine/unknown";
 
@@ -31,26 +33,69 @@ function checkAttachment(attachment: PolicyResource, report: Report): void {
   });
 }
 
+/** Whether the inputs of an attachment, or `applyTos` of a firewall, select a server. */
+function selects(resource: PolicyResource, inputs: unknown, server: PolicyResource): boolean {
+  if (resource.type === resourceType.firewall) {
+    return elementReaders(valueAt(inputs, "applyTos")).some((read) => {
+      const selector = valueAt(read(), "labelSelector");
+      return typeof selector === "string" && selector !== ""
+        ? isSelectedByLabel(server, selector)
+        : refersTo(resource, "applyTos", () => valueAt(read(), "server"), server);
+    });
+  }
+  return (
+    toStrings(valueAt(inputs, "labelSelectors")).some((text) => isSelectedByLabel(server, text)) ||
+    elementReaders(valueAt(inputs, "serverIds")).some((read) =>
+      refersTo(resource, "serverIds", read, server),
+    )
+  );
+}
+
+/** The provider detaches each firewall that is not in `firewallIds` of the server, or fails. */
+function checkSecondOwner(resource: PolicyResource, program: Program, report: Report): void {
+  const { urn, name, type } = resource;
+  const inputs = program.inputs.find((candidate) => candidate.urn === urn)?.props;
+  const isFirewall = type === resourceType.firewall;
+  const [firewall] = isFirewall ? [resource] : attachedFirewalls(resource, "firewallId").managed;
+  const nodes = nodeServers(program.resources)
+    .filter((server) => selects(resource, inputs, server))
+    .filter((server) =>
+      attachedFirewalls(server, "firewallIds").managed.every((own) => own.urn !== firewall?.urn),
+    );
+  if (firewall === undefined || nodes.length === 0) return;
+  report({
+    subject: `${isFirewall ? "firewall" : "firewall attachment"} '${name}'`,
+    actual: `applies to ${nodes.map((server) => server.name).join(", ")}, whose next update would detach it or fail`,
+    expected: "no server of a node",
+    fix: "select only your other servers. To open a port of the nodes, list it in `hybrid:network.publishedPorts`.",
+    offersExemption: true,
+    urn,
+  });
+}
+
 /**
  * Without a firewall, the internet reaches the maintenance API of Talos, which has no authentication. A
  * firewall from elsewhere may open ports that no rule checks.
  */
-export const serversAreBehindManagedFirewalls = stackRule(
+export const serversAreBehindManagedFirewalls = programRule(
   {
     name: "servers-are-behind-managed-firewalls",
     description:
-      "The server of every node has a firewall, and this program manages all its firewalls.",
+      "The server of every node has a firewall, and this program manages all its firewalls. No other resource attaches one.",
     severity: "critical",
     remediationSteps:
       "create an `hcloud.Firewall` in the program and use its id in `firewallIds` of the server.",
     thresholds: {},
   },
-  (resources, _settings, report) => {
-    checkEach(resources, (resource) => {
+  (program, _settings, report) => {
+    checkEach(program.resources, (resource) => {
       if (resource.type === resourceType.server && isNodeMachine(resource)) {
         checkServer(resource, report);
       }
-      if (resource.type === resourceType.firewallAttachment) checkAttachment(resource, report);
+      const isAttachment = resource.type === resourceType.firewallAttachment;
+      if (isAttachment) checkAttachment(resource, report);
+      if (isAttachment || resource.type === resourceType.firewall)
+        checkSecondOwner(resource, program, report);
     });
   },
 );

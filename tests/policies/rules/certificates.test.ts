@@ -263,3 +263,48 @@ describeRule(certificatesComeFromOneAuthority, {
     { of: "an unknown issuer of a gateway", resources: [...both, asking(unknown)] },
   ],
 });
+
+const local = manifest("cert-manager.io/v1:Issuer", "own", { spec: {} }, "team");
+const certificate = (issuerRef: object, namespace = "team") =>
+  manifest("cert-manager.io/v1:Certificate", "c", { spec: { issuerRef } }, namespace);
+const annotated = (key: string, name: string) =>
+  ingress({ rules, tls }, { annotations: { [`cert-manager.io/${key}`]: name } });
+const missing = (subject: string, wanted: string): string =>
+  `${subject}: names the ${wanted}, which the program does not create, expected ClusterIssuer production or ClusterIssuer staging`;
+
+describeRule(publishedNamesHaveCertificates, {
+  accepts: [
+    { of: "an existing issuer", resources: [...both, annotated("cluster-issuer", "production")] },
+    { of: "an issuer of its namespace", resources: [...both, local, certificate({ name: "own" })] },
+    {
+      of: "the issuer of another controller",
+      resources: [
+        ...both,
+        certificate({ name: "a", kind: "StepIssuer", group: "certmanager.step.sm" }),
+      ],
+    },
+  ],
+  reports: [
+    {
+      of: "an issuer that does not exist",
+      resources: [...both, annotated("cluster-issuer", "letsencrypt-prod")],
+      findings: [missing("Ingress 'web'", 'ClusterIssuer "letsencrypt-prod"')],
+    },
+    {
+      of: "the same in a namespace with a generated name",
+      resources: [...both, local, certificate({ name: "prod", kind: "ClusterIssuer" }, unknown)],
+      findings: [missing("Certificate 'c'", 'ClusterIssuer "prod"')],
+    },
+    {
+      of: "a ClusterIssuer as an Issuer",
+      resources: [...both, annotated("issuer", "production")],
+      findings: [missing("Ingress 'web'", 'Issuer "production"')],
+    },
+    {
+      of: "an issuer of another namespace",
+      resources: [...both, local, certificate({ name: "own" }, "other")],
+      findings: [missing("Certificate 'other/c'", 'Issuer "own"')],
+    },
+  ],
+  leavesUnchecked: [],
+});

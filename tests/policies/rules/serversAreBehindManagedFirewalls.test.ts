@@ -132,6 +132,54 @@ describe("servers-are-behind-managed-firewalls", () => {
     );
   });
 
+  describe("beside the firewall of a node", () => {
+    const [cluster, office] = [made("1"), made("2")];
+    const labels = { cluster: "main", role: "worker" };
+    const links = { propertyDependencies: { firewallIds: [cluster] } };
+    const inputs = { firewallIds: [1], labels };
+    const old = { ...server("vps-0", inputs, links), outputs: { ...inputs, id: "7" } };
+    const recent = { ...old, outputs: { ...inputs, id: unknown } };
+    const attachment = (more: object, of = office): Subject => ({
+      type: "hcloud:index/firewallAttachment:FirewallAttachment",
+      name: "office",
+      inputs: { firewallId: of === office ? 2 : 1, ...more },
+      propertyDependencies: { firewallId: [of], serverIds: [old] },
+    });
+    const applying = (to: object): Subject => ({
+      ...firewall("office", []),
+      inputs: { applyTos: [to] },
+    });
+    const violationsWith = async (...more: readonly Subject[]) =>
+      (await verdictOn([cluster, office, ...more])).violations;
+    const refusal = expect.stringMatching(/'office': applies to vps-0,.*publishedPorts/) as string;
+
+    it.each([
+      ["cluster=main", true],
+      ["cluster == main,role!=controlplane", true],
+      ["role in (controlplane, worker),cluster", true],
+      ["role notin (controlplane),!spare", true],
+      ["cluster=other", false],
+      ["cluster=main,role in (a,b)", false],
+      ["!cluster", false],
+      ["spare", false],
+    ])("the selector %s is refused: %s", async (labelSelector, isRefused) => {
+      const users = [attachment({ labelSelectors: [labelSelector] }), applying({ labelSelector })];
+      for (const user of users)
+        expect(await violationsWith(old, user)).toEqual(isRefused ? [refusal] : []);
+    });
+
+    it("refuses the id of a node, also before it is known", async () => {
+      expect(await violationsWith(old, attachment({ serverIds: [7] }))).toEqual([refusal]);
+      expect(await violationsWith(old, applying({ server: 7 }))).toEqual([refusal]);
+      expect(await violationsWith(recent, attachment({ serverIds: [unknown] }))).toEqual([refusal]);
+    });
+
+    it("accepts another server, and a firewall that the server lists itself", async () => {
+      expect(await violationsWith(old, attachment({ serverIds: [8] }))).toEqual([]);
+      expect(await violationsWith(old, attachment({ serverIds: [7] }, cluster))).toEqual([]);
+    });
+  });
+
   it("accepts only the exempted server", async () => {
     const exemptions = [
       { resource: "server 'mail'", reason: "behind a firewall of its own", expires: "2999-12-31" },
