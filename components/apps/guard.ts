@@ -16,6 +16,9 @@ import {
   volumeProblems,
 } from "../../config/deployed/apps/changes";
 import { keptClaimProblems } from "../../config/deployed/apps/keptClaims";
+import { deployedStack } from "../../config/deployed/changes/deployedStack";
+import { movesEntryToVps, unstatedAccess } from "../../config/deployed/changes/shapeChanges";
+import { gatewayNames } from "../../config/model/cluster/hostnames";
 import { platformAllowances } from "../../config/model/cluster/clusterAllowances";
 import { eachPort, portText, publicPortsOf } from "../../config/model/apps/ports";
 import { type App, featureHostnames } from "../../config/model/apps/apps";
@@ -123,7 +126,13 @@ async function checkApps(settings: Settings, refusesOnlyData = false): Promise<v
       : []
   ).map(named);
   const found = inCode.length > 0 ? checks.flatMap((check) => check(all)) : [];
-  const ofChecks = judgeFindings(found.filter(isError), judgingOfRun());
+  // The guard of changes judges the applications of the stack file, and lists its names.
+  const movesEntry = movesEntryToVps(settings, await deployedStack());
+  const unstated = movesEntry ? unstatedAccess(entries.slice(settings.apps.length)) : [];
+  const published = movesEntry
+    ? hostnames.filter((name) => !gatewayNames(settings).includes(name))
+    : [];
+  const ofChecks = judgeFindings([...found.filter(isError), ...unstated], judgingOfRun());
   const passed = ofChecks.filter(({ isWarning }) => isWarning).map(named);
   const problems = [
     ...[...ofChecks.filter(isError), ...closedPorts(settings, inCode)].map(named),
@@ -151,6 +160,7 @@ async function checkApps(settings: Settings, refusesOnlyData = false): Promise<v
     ...lacks.filter(({ isWarning }) => isWarning).map(lackText),
     ...dataWarnings(deployed, apps),
     ...accessWarnings(deployed, apps),
+    ...published.map((name) => `${name} of your code becomes public: the Gateway moves to a VPS.`),
     ...(isRestore() ? [] : movedShareWarnings(resources, settings)),
     ...entries.flatMap(({ entry, app }) => {
       const texts = textsInState(resources, app.name);

@@ -24,8 +24,12 @@ export const recordedReleases: readonly string[] = releasesWith("outputs.json");
 export const recordedFile = (release: string, name: string): string =>
   path.join(directory, release, name);
 
+/** A stack file has the edit that the changelog requires: its tenant shares the domain of an application. */
 export const recordedText = (release: string, name: string): string =>
-  readFileSync(recordedFile(release, name), "utf8");
+  readFileSync(recordedFile(release, name), "utf8").replace(
+    /^ {6}hostnames:\n {8}- alice\.example\.net\n/m,
+    "$&      sharesCookies: true\n",
+  );
 
 /** As `pulumi stack output --json` printed them; a secret is the text `[secret]`. */
 export const recordedOutputs = (release: string): Properties =>
@@ -127,13 +131,14 @@ interface PreviewChanges {
   readonly edit?: (stackFile: string) => string;
   readonly moreOutputs?: Properties;
   readonly options?: readonly string[];
+  readonly env?: NodeJS.ProcessEnv;
 }
 
 /** Disposes the project. */
-async function previewIn(
+export async function previewIn(
   project: EngineProject,
   release: string,
-  { edit = (stackFile) => stackFile, moreOutputs = {}, options = [] }: PreviewChanges,
+  { edit = (stackFile) => stackFile, moreOutputs = {}, options = [], env }: PreviewChanges,
 ): Promise<RecordedPreview> {
   const temporary = mkdtempSync(path.join(tmpdir(), "hybrid-recorded-"));
   const log = path.join(temporary, "events.json");
@@ -159,6 +164,7 @@ async function previewIn(
       ["preview", "--stack", stack, "--event-log", log, ...options],
       {
         ...passphrase,
+        ...env,
         PULUMI_DEBUG_COMMANDS: "true",
       },
     );

@@ -105,7 +105,7 @@ export interface PreviewEvents {
   readonly homeHostnames: readonly string[];
   /** Of the routes of the shared Gateway after the run. */
   readonly routedHostnames: readonly string[];
-  /** Of the two lists above and of the Gateway's listeners, those that the state lacks. */
+  /** Of the two lists above and of the Gateway's listeners, those that the state lacks. On a Gateway that moves to a VPS, all are new. */
   readonly newHostnames: readonly string[];
 }
 
@@ -246,7 +246,9 @@ export function readEvents(log: string, facts: readonly RunFact[] = []): Preview
       .filter(([, title]) => title !== ""),
   );
   const subjects = subjectsOf(steps, (urn) => groupOf(urn, siteOf, featureTitles));
-  const [before, after] = [hostnamesAt(steps, "old"), hostnamesAt(steps, "new")];
+  const [deployed, after] = [hostnamesAt(steps, "old"), hostnamesAt(steps, "new")];
+  const movesEntry = facts.some((fact) => fact.movesEntry);
+  const before: typeof deployed = movesEntry ? { ...deployed, routed: [], listened: [] } : deployed;
   // No deployment starts before the due migration steps have run.
   const stored = steps.map((step) => ({
     urn: textAt(step, "urn"),

@@ -30,6 +30,8 @@ export interface RunFact {
   readonly override?: string;
   /** A node whose VM is on another Proxmox host than the state has. */
   readonly movedVm?: string;
+  /** The Gateway moves from home to a VPS, so each of its host names becomes public. */
+  readonly movesEntry?: true;
   /** The name and the subject of a finding, of a check or of the policy pack, that would have stopped a deployment. */
   readonly finding?: string;
   /** A guard has compared the program with the state, and refuses the change. */

@@ -16,8 +16,12 @@ import {
 } from "./fixedSettings";
 import { namespaceHandovers } from "./namespaceHandovers";
 import { protectedRemovals, removals } from "./removals";
-import { changeProblems, shapeWarnings } from "./shapeChanges";
-import type { Problem } from "../../problems/problem";
+import { changeProblems, movesEntryToVps, shapeWarnings, unstatedAccess } from "./shapeChanges";
+import { isError, type Problem } from "../../problems/problem";
+import { completeAppsOf } from "../../checks/common/appEntries";
+import { judgeFindings } from "../../checks/common/judgeFindings";
+import { goesOnAfterFindings } from "../../base/pulumi/repairRun";
+import { reportFact } from "../../base/pulumi/runFacts";
 import { ofRun } from "../../base/pulumi/run";
 import { warn } from "../../problems/wording";
 import { replacedNode } from "../../base/pulumi/replaceRun";
@@ -58,8 +62,12 @@ export async function checkedFixedSettings(
     return fixedSettingsAfterReplacement(settings, stack);
   }
   const removed = removals(settings, stack);
+  const movesEntry = movesEntryToVps(settings, stack);
+  if (movesEntry) reportFact({ movesEntry });
+  const unstated = movesEntry ? unstatedAccess(completeAppsOf(settings)) : [];
   refuse([
     ...changeProblems(settings, stack),
+    ...judgeFindings(unstated, { goesOn: goesOnAfterFindings() }).filter(isError),
     ...namespaceHandovers(settings, resources),
     ...(removed.length === 0 ? [] : protectedRemovals(removed, protectedUrns())),
   ]);

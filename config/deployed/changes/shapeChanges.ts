@@ -1,4 +1,8 @@
 import { featureKeyOf } from "../state/features";
+import type { ResolvedApp } from "../../model/apps/app";
+import { portText, publicPortsOf, publishedPortsOf } from "../../model/apps/ports";
+import { gatewayNames } from "../../model/cluster/hostnames";
+import { appProblem } from "../../checks/common/appEntries";
 import { editFix, settingFix } from "../../problems/fix";
 import { valueAt } from "../../base/json";
 import { formatValue, type Problem } from "../../problems/problem";
@@ -177,14 +181,36 @@ export function changeProblems(settings: Settings, deployed: DeployedStack): rea
   return [...fixedSettingProblems(settings, deployed).filter(isOwn), ...ofShape];
 }
 
+/** Whether the run gives a cluster at home its first VPS, which then takes the Gateway and the published ports. */
+export const movesEntryToVps = (settings: Settings, deployed: DeployedStack): boolean =>
+  deployedSites(deployed)?.entry === "home" && topologyOf(settings).entry.site === "vps";
+
+/** For a run that moves the entry to a VPS. At home, the router decided who reaches an application without `access`. */
+export const unstatedAccess = (apps: readonly ResolvedApp[]): readonly Problem[] =>
+  apps.flatMap(({ path, app }): readonly Problem[] => {
+    const opened = [...app.hostnames, ...publishedPortsOf(app).map(portText)];
+    if (app.access !== undefined || opened.length === 0) return [];
+    const message = `is missing, expected "home" or "public"; the entry moves to a VPS, where the internet reaches ${opened.join(", ")}`;
+    const edit = "add 'access: home' to keep it in the LAN, or 'access: public' to publish it,";
+    const finding = { name: "applications-state-their-access" };
+    return [{ ...appProblem(path, "access", message, edit), finding }];
+  });
+
+/** The host names and ports of the stack file that the entry serves. */
+export const servedAtEntry = (settings: Settings): readonly string[] => [
+  ...gatewayNames(settings),
+  ...publicPortsOf(settings.apps).map((port) => `port ${portText(port)}`),
+];
+
 /** Changes of the topology that affect clients, or new volumes. */
 export function shapeWarnings(settings: Settings, deployed: DeployedStack): readonly string[] {
   const { entry, bulkSite } = topologyOf(settings);
   const warnings: string[] = [];
-  if (deployedSites(deployed)?.entry === "home" && entry.site === "vps") {
+  if (movesEntryToVps(settings, deployed)) {
     const names = entry.nodes.map(({ name }) => name).join(", ");
+    const served = servedAtEntry(settings).join(", ") || "no host name of the stack file";
     warnings.push(
-      `hybrid:nodes: the Gateway moves to ${names}. It stops serving at home, and each application without 'access: home' becomes reachable from the internet (docs/runbooks/grow.md#add-a-vps).`,
+      `hybrid:nodes: the Gateway moves to ${names}. It stops serving at home, and the internet then reaches ${served} (docs/runbooks/grow.md#add-a-vps).`,
     );
     if (settings.dns.target !== undefined) {
       warnings.push(

@@ -1,6 +1,8 @@
 import { parse } from "yaml";
+import { publicLines } from "../../../cli/deploy/preview/edits";
 import { readEvents } from "../../../cli/deploy/preview/events";
 import { previewReport } from "../../../cli/deploy/preview/report";
+import { gatewayName } from "../../../config/model/network/gatewayListeners";
 import { failureImpactSummary } from "../../../config/model/cluster/failureImpact";
 import { parseSettings } from "../../../config/stackSettings";
 import { offerLine } from "../../../policies/engine/stackFileLine";
@@ -87,6 +89,17 @@ it("says what the owner has changed, what becomes public and what restarts, and 
     "",
     "Replaced or deleted",
     "  git, replaced: Secret keys",
+  ]);
+});
+
+it("lists each deployed host name as public only if the entry moves to a VPS", () => {
+  const inputs = { spec: { parentRefs: [{ name: gatewayName }], hostnames: ["wiki.example.org"] } };
+  const log = appSteps("wiki", ["same", "HTTPRoute", inputs, inputs])
+    .map((event) => JSON.stringify(event))
+    .join("\n");
+  expect(publicLines(readEvents(log))).toEqual([]);
+  expect(publicLines(readEvents(log, [{ movesEntry: true }]))).toEqual([
+    "https://wiki.example.org",
   ]);
 });
 

@@ -1,6 +1,10 @@
 import { parseDocument } from "yaml";
 import { carriedResources, carriedSettings } from "../../../cli/commands/restore/move/keys";
-import { moveProblems, ownerIdProblems } from "../../../cli/commands/restore/move/move";
+import {
+  moveProblems,
+  ownerIdProblems,
+  publicNotes,
+} from "../../../cli/commands/restore/move/move";
 import {
   isReal,
   referenceOf,
@@ -141,4 +145,24 @@ it.each([
     stackOf("new", at(zone, ownerId)),
   ];
   expect(ownerIdProblems(from, to, [])).toHaveLength(count);
+});
+
+it("lists what a move from home to a cluster with a VPS publishes", () => {
+  const apps = [
+    {
+      name: "git",
+      image: "git:1.0.0",
+      site: "home",
+      port: 80,
+      hostname: "git.example.org",
+      ports: [{ port: 22, publish: true }],
+    },
+    { use: "jellyfin", access: "home", ports: [{ port: 8096, publish: true }] },
+  ];
+  const home = parseSettings(exampleText("one-vm"), "old", () => undefined, root, features);
+  const withVps = stackOf("new", { apps });
+  expect(publicNotes(home, withVps)[0]).toMatch(
+    /public: www.example.org, git.example.org, port 22\/tcp\.$/,
+  );
+  expect([...publicNotes(withVps, withVps), ...publicNotes(home, home)]).toEqual([]);
 });

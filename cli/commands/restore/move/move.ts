@@ -1,6 +1,8 @@
 import { withKeptVersions } from "../../../../config/deployed/apps/keptVersions";
 import type { JsonObject } from "../../../../config/base/json";
 import { fixedSettingsOf } from "../../../../config/deployed/changes/fixedSettings";
+import { servedAtEntry } from "../../../../config/deployed/changes/shapeChanges";
+import { hasSite } from "../../../../config/model/nodes/topology";
 import { isEmpty, type StateResource } from "../../../../config/base/pulumi/state";
 import { resourceType } from "../../../../config/base/pulumi/resourceTypes";
 import type { Settings } from "../../../../config/sections/settings";
@@ -86,6 +88,16 @@ export function ownerIdProblems(
   if (!sharesZone || ownerId !== deployedOwnerId(from, resources)) return [];
   return [
     `hybrid:dns.provider.ownerId: the old cluster has this ID, got "${ownerId}". Fix: remove the key. The restore offers to take the records over`,
+  ];
+}
+
+/** A restore never refuses an application without `access`, so it lists what a VPS publishes. */
+export function publicNotes(from: Settings, to: Settings): readonly string[] {
+  const served = servedAtEntry(to);
+  if (hasSite(from, "vps") || !hasSite(to, "vps") || served.length === 0) return [];
+  return [
+    `The entry moves to a VPS, so these become public: ${served.join(", ")}.`,
+    "To keep an application in the LAN, first give it 'access: home'.",
   ];
 }
 
@@ -183,6 +195,7 @@ export async function proposeMove(old: RestoreRun, stack: string): Promise<Propo
       ...(await gpuNotes(run, created)),
       ...erasureNotes(machines, created),
       ...survivalNotes({ shares }),
+      ...publicNotes(old.settings, settings),
       `The new cluster gets new authorities, the generated keys of ${old.stack}, and a copy of its backups.`,
       `${old.stack} keeps its machines, disks and cost. What it writes after these backups does not move.`,
       ...(left.length > 0
