@@ -86,8 +86,6 @@ config:
 
   hybrid:certificates:
     email: ops@example.org # yours
-    # `production` issues trusted certificates. Let's Encrypt limits their number.
-    environment: staging
 
   hybrid:gateway:
     # Yours: host names of your services.

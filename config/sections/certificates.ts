@@ -22,9 +22,9 @@ export const certificatesSchema = z.strictObject({
   email: z.email("an e-mail address").describe("Contact address at the certificate authority."),
   environment: z
     .enum(["staging", "production"])
-    .default("staging")
+    .default("production")
     .describe(
-      "Environment of Let's Encrypt: `staging` issues untrusted certificates without rate limits, `production` trusted ones.",
+      "Environment of Let's Encrypt: `production` issues trusted certificates. `staging` issues untrusted ones with higher rate limits, for rehearsals.",
     ),
   acme: acme
     .optional()

@@ -119,7 +119,9 @@ describe("the result", () => {
     };
 
   it("lists the records and the certificates of a new cluster, and no kubectl command", () => {
-    const text = screen(exampleText("one-vps"));
+    const text = screen(
+      exampleText("one-vps").replace("    email:", "    environment: staging\n$&"),
+    );
     expect(text).toMatch(
       /1\. Create these DNS records:\n +www\.example\.org\. {2}A {2}192\.0\.2\.1\n/,
     );
@@ -135,15 +137,15 @@ describe("the result", () => {
         "  hybrid:apps: [{ use: jellyfin, hostname: media.example.org, access: home }]\n",
       );
     expect(screen(stackFile)).toMatch(
-      /1\. Create these names in your router:\n +media\.example\.org\. {2}A {2}10\.0\.3\.16\n[^]*2\. .*staging/,
+      /1\. Create these names in your router:\n +media\.example\.org\. {2}A {2}10\.0\.3\.16\n(?![^]*staging)/,
     );
     expect(screen(stackFile, { resolving: ["media.example.org"] })).not.toContain("router");
   });
 
   it("has three lines once production certificates are issued, and all has a backup", async () => {
-    const stackFile = exampleText("one-vps")
-      .replace("    email:", "    environment: production\n$&")
-      .concat('  hybrid:backup: { bucket: backups, endpoint: "https://s3.example.net" }\n');
+    const stackFile = exampleText("one-vps").concat(
+      '  hybrid:backup: { bucket: backups, endpoint: "https://s3.example.net" }\n',
+    );
     const status = await statusOf(stackFile, certificate(www, true));
     const resolving = await resolvingNames(parseSettings(stackFile), outputs, status.cluster);
     expect(screen(stackFile, { status, resolving, isFirst: false }).split("\n")).toEqual([

@@ -136,6 +136,12 @@ describe("the host names", () => {
       "a staging certificate",
       { visit: { certificate: certificate("staging") } },
       /^unknown.*production/,
+      { ...home, certificates: { ...home.certificates, environment: "staging" } },
+    ],
+    [
+      "a staging certificate, with the default environment",
+      { visit: { certificate: certificate("staging") } },
+      /^problem.*earlier authority/,
     ],
     [
       "no response",

@@ -246,6 +246,12 @@ it.each(since050)("keeps the machine of %s, and its shares", async (release) => 
   expect(machineConfigChanges(steps)).toEqual([[]]);
   expectSameVersions(steps);
   expectSamePlaceOfNextcloud(steps, release === "b0135dea" ? 1 : 2);
+  // The stack file states no `certificates.environment`.
+  const gateway = steps.find(({ type }) => type.endsWith(":Gateway"));
+  expect([
+    gateway?.op,
+    textAt(gateway?.new?.inputs, "metadata", "annotations", "cert-manager.io/cluster-issuer"),
+  ]).toEqual(["update", "letsencrypt-production"]);
 });
 
 it("keeps metrics-server for the tenants when monitoring is switched off", async () => {
