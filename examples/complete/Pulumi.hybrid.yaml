@@ -30,7 +30,7 @@ config:
   hybrid:sharedStorage: { server: 10.2.0.2, path: /tank/shared } # yours: an NFS export
 
   # Names and certificates
-  hybrid:certificates: { email: ops@example.org, environment: production }
+  hybrid:certificates: { email: ops@example.org }
   hybrid:gateway:
     hostnames: [ai.example.org]
   hybrid:dns:
@@ -46,7 +46,6 @@ config:
   # The platform
   hybrid:login:
     hostname: login.example.org
-    secondFactor: admins
     people:
       - { username: me, email: me@example.org, groups: [admins] }
   hybrid:monitoring:

@@ -1,4 +1,4 @@
-import { changesFix, placeholder, settingFix } from "../../config/problems/fix";
+import { placeholder, settingFix } from "../../config/problems/fix";
 import { entryOf } from "../../config/model/apps/readyMadeSettings";
 import { formatValue, type Problem } from "../../config/problems/problem";
 import type { CoreSettings } from "../../config/sections/settings";
@@ -7,20 +7,6 @@ import type { LoginRequest } from "./requests";
 import type { LoginSettings } from "./schema";
 
 /* Warnings about the accounts in Authentik. */
-
-export function missingSecondFactor({ provider, secondFactor }: LoginSettings): readonly Problem[] {
-  if (provider !== undefined || secondFactor !== undefined) return [];
-  const path = "login.secondFactor";
-  return [
-    {
-      path,
-      message:
-        "is missing, so a password alone makes an administrator (docs/features/login.md#second-factor)",
-      cause: "missing",
-      ...changesFix([{ path, value: "admins" }], "accept that with 'secondFactor: optional'"),
-    },
-  ];
-}
 
 /** People with the name or the address of a program's own first account. */
 export function takenNames(

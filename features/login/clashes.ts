@@ -3,14 +3,13 @@ import { formatValue, type Problem } from "../../config/problems/problem";
 import type { CoreSettings } from "../../config/sections/settings";
 import type { ValidParts } from "../../config/sections/values/validParts";
 import { firstAddress, serviceAccount } from "./authentik/blueprint";
+import { builtInAdministrators } from "./authentik/loginFlow";
 import { appLoginsOf } from "./clients";
 import type { LoginSettings } from "./schema";
 
 /* Names that another account or group in Authentik has already. */
 
 type Own = ValidParts<LoginSettings>;
-
-const builtInAdministrators = "authentik Admins";
 
 /** Authentik looks a login up by user name and by address, ignores the case, and takes the oldest account. */
 function personClashes({ people = [] }: Own): readonly Problem[] {

@@ -24,7 +24,7 @@ export const login: Feature<LoginSettings, LoginKey> = {
   title: "Login",
   schema: loginSchema,
   example:
-    "hostname: login.example.org\nsecondFactor: admins\npeople:\n  - { username: alice, email: alice@example.org, groups: [admins] }\n",
+    "hostname: login.example.org\npeople:\n  - { username: alice, email: alice@example.org, groups: [admins] }\n",
   charts: [authentik],
   needs: [{ feature: postgres, when: (written) => valueAt(written, "provider") === undefined }],
   role: "provider",

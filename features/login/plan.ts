@@ -3,7 +3,7 @@ import type { Plan } from "../../config/model/features/plan";
 import type { Received } from "../../config/model/features/requests";
 import type { CoreSettings } from "../../config/sections/settings";
 import { monitored } from "../monitoring/requests";
-import { missingSecondFactor, takenNames } from "./accounts";
+import { takenNames } from "./accounts";
 import { planAuthentik } from "./authentik/plan";
 import { clientsOf, requestedClient, requestsOf, storedSecretOf } from "./clients";
 import { coreLoginsOf } from "./coreClients";
@@ -44,11 +44,7 @@ export function planLogin(
     storedSecrets: clients
       .filter(({ login, isPublic }) => !login.isOwn && !isPublic)
       .map(storedSecretOf),
-    warnings: [
-      ...missingSecondFactor(own),
-      ...groupWarnings(own, core, clients),
-      ...takenNames(own, core, requests),
-    ],
+    warnings: [...groupWarnings(own, core, clients), ...takenNames(own, core, requests)],
     summary: summaryOf(own, core, clients),
   };
 }

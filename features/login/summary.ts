@@ -72,6 +72,7 @@ export function summaryOf(
       : [
           `Create these clients at ${provider.issuer}, with RS256 and the claim '${provider.groupsClaim}' in the ID token and the user info:`,
           ...clients.flatMap(clientToCreate),
+          `Require a second factor of the group ${own.adminGroup} there: docs/features/login.md#require-a-second-factor`,
         ];
   return [...lines, ...notesOf(own, core)];
 }

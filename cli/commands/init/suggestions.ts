@@ -76,7 +76,6 @@ export function suggestedLogin(sections: Sections): readonly string[] {
   const email = valueAt(sections, "certificates", "email");
   const login = {
     hostname: `login.${domainOf(sections)}`,
-    secondFactor: "admins",
     people: [{ username: "me", email, groups: ["admins"] }],
   };
   if (!validate({ ...sections, login }, features).settings) return [];

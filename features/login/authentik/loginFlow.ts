@@ -9,13 +9,17 @@ import { defaults, stageIf } from "./flows";
 
 const wrongPasswords = { limit: 10, minutes: 5 } as const;
 
+/** The group of `akadmin`. */
+export const builtInAdministrators = "authentik Admins";
+
 /** Who needs a second factor: everyone, or the members of these groups. */
 export function secondFactorGroups(own: LoginSettings): "everyone" | readonly string[] {
-  const { secondFactor = "optional", adminGroup, kubectl } = own;
+  const { secondFactor = "admins", adminGroup, kubectl } = own;
   if (secondFactor !== "admins") return secondFactor === "everyone" ? secondFactor : [];
   // These roles read the Secrets of all namespaces.
   const roles = kubectl.roles.filter(({ role, apps }) => role !== "view" && apps === undefined);
-  return [...new Set([adminGroup, ...(kubectl.enabled ? roles : []).map(({ group }) => group)])];
+  const ofRoles = kubectl.enabled ? roles.map(({ group }) => group) : [];
+  return [...new Set([adminGroup, builtInAdministrators, ...ofRoles])];
 }
 
 /**

@@ -111,7 +111,8 @@ export const groups: PodDrill = {
     mkdirSync(directory, { recursive: true });
     // The images trust the authority of the stage, which stands for the public ones, and not this one.
     const ca = await createAuthority();
-    const login = { provider: { issuer: `https://${hostnames.provider}/realms/${realm}`, ca } };
+    const issuer = `https://${hostnames.provider}/realms/${realm}`;
+    const login = { provider: { issuer, ca, restrictedClients: ["app-gitea"] } };
     const [host] = (await Segment.build([{ name: "provider", site: "vps" }])).hosts as [Host];
     const keycloak = await startKeycloak(context, host);
     await keycloak.createRealm(clientsIn(settingsOf(sectionsOf(entries, login))));

@@ -15,6 +15,10 @@ const javaOptions = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx768m"];
 const poolSize = 10;
 const admin = { username: "admin", password: "admin" };
 
+const flows = "authentication/flows";
+const type = "basic-flow";
+const hasRole = { provider: "conditional-user-role" };
+
 /** A client as an owner creates it from the list of the preview. */
 const clientDocument = ({ login, isPublic, redirectUris }: Client) => ({
   id: login.clientId,
@@ -117,43 +121,70 @@ export class Keycloak {
     });
   }
 
+  #send(method: string, target: string, body?: object): Promise<Json> {
+    return this.#request(method, `/${realm}/${target}`, body);
+  }
+
+  /** Creates a role of these groups, and an empty flow of the same name. */
+  async #createRoleAndFlow(name: string, groups: readonly string[]): Promise<void> {
+    await this.#send("POST", "roles", { name });
+    const role = await this.#send("GET", `roles/${name}`);
+    for (const group of groups) {
+      const id = textAt(await this.#send("GET", `group-by-path/${group}`), "id");
+      await this.#send("POST", `groups/${id}/role-mappings/realm`, [role]);
+    }
+    await this.#send("POST", flows, { id: name, alias: name, providerId: type, topLevel: true });
+  }
+
+  /** Adds a step or a sub-flow to the end of a flow. */
+  async #add(parent: string, step: object, requirement: string, config?: object): Promise<void> {
+    const steps = `${flows}/${parent}/executions`;
+    await this.#send("POST", `${steps}/${"alias" in step ? "flow" : "execution"}`, step);
+    const added = objectsAt(await this.#send("GET", steps)).at(-1);
+    await this.#send("PUT", steps, { ...added, requirement });
+    if (config === undefined) return;
+    const target = `authentication/executions/${textAt(added, "id")}/config`;
+    await this.#send("POST", target, { alias: parent, config });
+  }
+
   /** The steps of "Restrict a client" in docs/features/login.md. */
   public async restrict({ login: { clientId }, groups }: Client): Promise<void> {
-    const send = (method: string, target: string, body?: object) =>
-      this.#request(method, `/${realm}/${target}`, body);
     const name = "members";
-    await send("POST", "roles", { name });
-    const role = await send("GET", `roles/${name}`);
-    for (const group of groups) {
-      const id = textAt(await send("GET", `group-by-path/${group}`), "id");
-      await send("POST", `groups/${id}/role-mappings/realm`, [role]);
-    }
-    const flows = "authentication/flows";
-    await send("POST", flows, { id: name, alias: name, providerId: "basic-flow", topLevel: true });
-    const add = async (parent: string, step: object, requirement: string): Promise<string> => {
-      const steps = `${flows}/${parent}/executions`;
-      await send("POST", `${steps}/${"alias" in step ? "flow" : "execution"}`, step);
-      const added = objectsAt(await send("GET", steps)).at(-1);
-      await send("PUT", steps, { ...added, requirement });
-      return textAt(added, "id");
-    };
-    const type = "basic-flow";
-    await add(name, { alias: "identify", type }, "REQUIRED");
-    await add("identify", { provider: "auth-cookie" }, "ALTERNATIVE");
-    await add("identify", { alias: "password", type }, "ALTERNATIVE");
-    await add("password", { provider: "auth-username-password-form" }, "REQUIRED");
-    await add(name, { alias: "refuse", type }, "CONDITIONAL");
-    const condition = await add("refuse", { provider: "conditional-user-role" }, "REQUIRED");
-    await send("POST", `authentication/executions/${condition}/config`, {
-      alias: name,
-      config: { condUserRole: name, negate: "true" },
-    });
-    await add("refuse", { provider: "deny-access-authenticator" }, "REQUIRED");
-    await send("PUT", `clients/${clientId}`, {
+    await this.#createRoleAndFlow(name, groups);
+    await this.#add(name, { alias: "identify", type }, "REQUIRED");
+    await this.#add("identify", { provider: "auth-cookie" }, "ALTERNATIVE");
+    await this.#add("identify", { alias: "password", type }, "ALTERNATIVE");
+    await this.#add("password", { provider: "auth-username-password-form" }, "REQUIRED");
+    await this.#add(name, { alias: "refuse", type }, "CONDITIONAL");
+    await this.#add("refuse", hasRole, "REQUIRED", { condUserRole: name, negate: "true" });
+    await this.#add("refuse", { provider: "deny-access-authenticator" }, "REQUIRED");
+    await this.#send("PUT", `clients/${clientId}`, {
       clientId,
       directAccessGrantsEnabled: false,
       authenticationFlowBindingOverrides: { browser: name },
     });
+  }
+
+  /** The steps of "Require a second factor" in docs/features/login.md. */
+  public async requireSecondFactor(group: string): Promise<void> {
+    const name = "second-factor";
+    await this.#createRoleAndFlow(name, [group]);
+    await this.#add(name, { provider: "auth-cookie" }, "ALTERNATIVE");
+    await this.#add(name, { alias: "login", type }, "ALTERNATIVE");
+    await this.#add("login", { provider: "auth-username-password-form" }, "REQUIRED");
+    await this.#add("login", { alias: "required", type }, "CONDITIONAL");
+    await this.#add("required", hasRole, "REQUIRED", { condUserRole: name });
+    await this.#add("required", { provider: "auth-otp-form" }, "REQUIRED");
+    await this.#add("login", { alias: "chosen", type }, "CONDITIONAL");
+    await this.#add("chosen", hasRole, "REQUIRED", { condUserRole: name, negate: "true" });
+    await this.#add("chosen", { provider: "conditional-user-configured" }, "REQUIRED");
+    await this.#add("chosen", { provider: "auth-otp-form" }, "REQUIRED");
+    await this.setBrowserFlow(name);
+    await this.#send("POST", "logout-all");
+  }
+
+  public async setBrowserFlow(browserFlow: string): Promise<void> {
+    await this.#request("PUT", `/${realm}`, { browserFlow });
   }
 
   /** Keycloak renews one more token for each connection in its pool. Logins use these connections up. */

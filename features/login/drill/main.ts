@@ -14,6 +14,7 @@ import { applications, firstRun, kubectl, models, vault } from "./access";
 import { outages, removal, rotation } from "./failures";
 import { gatewayAddress } from "./gateway";
 import { keycloakDirectory } from "./keycloak";
+import { secondFactor } from "./secondFactor";
 import { hostnames } from "./stack";
 import { LoginStage } from "./stage";
 
@@ -37,7 +38,17 @@ function missing(): readonly string[] {
 }
 
 const hosts = Object.fromEntries(Object.values(hostnames).map((name) => [name, gatewayAddress]));
-const drills = [firstRun, applications, kubectl, vault, models, rotation, removal, outages];
+const drills = [
+  firstRun,
+  applications,
+  kubectl,
+  vault,
+  models,
+  secondFactor,
+  rotation,
+  removal,
+  outages,
+];
 
 runInside(__filename, missing, () =>
   withBrowser({ hosts }, async (browser) => {

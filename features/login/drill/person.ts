@@ -1,3 +1,4 @@
+import { createHmac } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import type { Browser, BrowserContext } from "../../../drills/harness/browser";
 import { loginFile } from "../../../cli/stack/cluster/loginKubeconfig";
@@ -19,24 +20,46 @@ export const openerDirectory = at("bin");
 
 const timeout = 120_000;
 
+/** An app for codes. It gets its secret at the enrolment. */
+export interface Authenticator {
+  secret?: string;
+  uses: number;
+}
+
+/** RFC 6238. Keycloak takes each code once, and also takes that of the next 30 seconds. */
+function nextCode(authenticator: Authenticator): string {
+  const counter = Buffer.alloc(8);
+  counter.writeUInt32BE(Math.floor(Date.now() / 30_000) + Math.min(authenticator.uses++, 1), 4);
+  const digest = createHmac("sha1", authenticator.secret ?? "")
+    .update(counter)
+    .digest();
+  const code = digest.readUInt32BE(digest.readUInt8(19) & 0xf) & 0x7f_ff_ff_ff;
+  return String(code % 1_000_000).padStart(6, "0");
+}
+
 /** Someone with a browser profile and a home directory. */
 export class Person {
   private constructor(
     private readonly name: Name,
     private readonly profile: BrowserContext,
     private readonly home: string,
+    private readonly authenticator: Authenticator | undefined,
   ) {}
 
   static #count = 0;
 
   /** Without cookies and tokens. */
-  public static async create(browser: Browser, name: Name): Promise<Person> {
+  public static async create(
+    browser: Browser,
+    name: Name,
+    authenticator?: Authenticator,
+  ): Promise<Person> {
     const home = at("homes", `${name}-${String((Person.#count += 1))}`);
     mkdirSync(home, { recursive: true });
     // Chromium does not read the drill's roots. All other programs check the certificates.
     const profile = await browser.newContext({ ignoreHTTPSErrors: true });
     profile.setDefaultTimeout(timeout);
-    return new Person(name, profile, home);
+    return new Person(name, profile, home, authenticator);
   }
 
   /** Opens an address, and logs in if the provider asks. @returns the last page */
@@ -54,6 +77,13 @@ export class Person {
       await page.fill("#username", this.name);
       await page.fill("#password", this.name);
       await Promise.all([settle(page.waitForEvent("load")), page.click("#kc-login")]);
+    }
+    const { authenticator } = this;
+    const code = page.locator("#totp, #otp");
+    if (authenticator !== undefined && (await code.count()) > 0) {
+      authenticator.secret ??= await page.inputValue("#totpSecret");
+      await code.fill(nextCode(authenticator));
+      await Promise.all([settle(page.waitForEvent("load")), code.press("Enter")]);
     }
     const text = (await page.locator("body").textContent()) ?? "";
     await page.close();

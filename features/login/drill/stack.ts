@@ -24,6 +24,7 @@ export const people = {
   carol: ["users"],
   mallory: ["system:masters"],
   oscar: [],
+  grace: ["admins"],
   // These three may use everything.
   dave: ["admins", "family"],
   erin: ["admins", "family"],
@@ -53,7 +54,10 @@ export const sectionsOf = (ca: string): Sections =>
     inference: { proxy: { kind: "oauth2-proxy" } },
     apps: [
       app("wiki", { mode: "proxy", groups: ["family"], open: ["/healthz", "/public/*"] }),
-      app("notes", { mode: "oidc", redirects: ["/callback"] }),
+      {
+        ...app("notes", { mode: "oidc", redirects: ["/callback"] }),
+        env: { GROUPS: "$(OIDC_ALLOWED_GROUPS)" },
+      },
     ],
   });
 

@@ -26,7 +26,7 @@ import type { Sections } from "../../../tests/support/featureExamples";
 import { createAuthority, gatewayAddress, startGateway } from "./gateway";
 import { Keycloak, keycloakPort } from "./keycloak";
 import { startKubernetes } from "./kubernetes";
-import { openerDirectory, Person, vaultUrl } from "./person";
+import { type Authenticator, openerDirectory, Person, vaultUrl } from "./person";
 import { Pod } from "./pod";
 import { appPort, hostnames, type Name, render, sectionsOf } from "./stack";
 
@@ -207,7 +207,7 @@ export class LoginStage {
     await job.process.ended;
   }
 
-  public person(name: Name): Promise<Person> {
-    return Person.create(this.browser, name);
+  public person(name: Name, authenticator?: Authenticator): Promise<Person> {
+    return Person.create(this.browser, name, authenticator);
   }
 }

@@ -167,7 +167,7 @@ describe("the blueprint", () => {
   });
 
   it("gives the second factor and the groups of each client to Authentik and to the script", () => {
-    const more = { login: { ...login, secondFactor: "admins" }, apps };
+    const more = { login, apps };
     expect(textAt(attrsOf(entriesWith(more), "condition second-factor"), "expression")).toContain(
       'name="admins"',
     );
@@ -176,7 +176,7 @@ describe("the blueprint", () => {
       JSON.parse(textAt(files as unknown as JsonObject, "data", "declared.json")),
     ).toMatchObject({
       clients: { "app-wiki": [group], vault: ["admins"] },
-      secondFactor: ["admins"],
+      secondFactor: ["admins", "authentik Admins"],
     });
   });
 

@@ -9,7 +9,7 @@ const person = (username: string, groups?: readonly string[]) => ({
   ...(groups && { groups }),
 });
 const me = person("me", ["admins"]);
-const authentik = { hostname: "login.example.org", secondFactor: "admins", people: [me] };
+const authentik = { hostname: "login.example.org", people: [me] };
 const withPeople = (...people: readonly object[]) => ({ login: { ...authentik, people } });
 const appFor = (groups?: readonly string[]) => ({
   apps: [{ ...wiki, login: { mode: "proxy", ...(groups && { groups }) } }],
@@ -81,11 +81,6 @@ it.each<[string, Sections, ...RegExp[]]>([
       apps: [{ use: "synapse", hostname: "matrix.example.org" }],
     },
     /^login.people\[0].username: .*administrator of Harbor and synapse/,
-  ],
-  [
-    "a stack without secondFactor",
-    { login: { hostname: authentik.hostname, people: [me] } },
-    /^login.secondFactor: is missing.*secondFactor admins$/,
   ],
 ])("warns of %s", (_, sections, ...expected) => {
   expect(warningsOf(sections)).toEqual(expected.map((one): unknown => expect.stringMatching(one)));

@@ -31,7 +31,9 @@ it.each([
   ["everyone", [], {}, true],
   ["everyone", [], { auth_method: "auth_webauthn_pwl" }, false],
   ["optional", ["admins"], {}, false],
-  [undefined, ["admins"], {}, false],
+  [undefined, ["admins"], {}, true],
+  [undefined, ["authentik Admins"], {}, true],
+  [undefined, ["users", "hybrid-deployment"], {}, false],
 ])(
   "with secondFactor %s, the groups %j and the flow %j, asks for a factor: %s",
   (secondFactor, groups, flow, runs) => {

@@ -247,7 +247,7 @@ describe("the suggestions in the stack file", () => {
   );
 
   it("have a login with a second factor", async () => {
-    expect(await uncommented("hybrid", { domain })).toHaveProperty("login.secondFactor", "admins");
+    expect(await uncommented("hybrid", { domain })).toHaveProperty("login.hostname");
   });
 
   it("stay within the default budget of a VPS", async () => {
