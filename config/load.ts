@@ -17,6 +17,7 @@ import { deployedVersions, withDeployedVersions } from "./deployed/state/version
 import { enabledFeatures, neededSecrets, unusedSecrets } from "./model/features/enabled";
 import type { Features } from "./model/features/feature";
 import { stackSchemaOf } from "./sections/stackSchema";
+import { judgeFindings } from "./checks/common/judgeFindings";
 import { withFilesBeside } from "./file/filesBeside";
 import { secretFix } from "./problems/fix";
 import { messageOf } from "./base/messageOf";
@@ -161,7 +162,7 @@ function readConfig(
   noteOtherSecrets(secretsOfRun(), file);
   loadedFeatures().list = features;
   // The engine starts the program in the directory of the stack file.
-  const { sections, locate } = withFilesBeside(".", readSections(config, features));
+  const { sections, findings, locate } = withFilesBeside(".", readSections(config, features));
   const ofState: Problem[] = [];
   if (pulumi.runtime.getEngine() !== undefined && "cluster" in sections) {
     const name = [pulumi.getOrganization(), pulumi.getProject(), pulumi.getStack()].join("/");
@@ -199,6 +200,7 @@ function readConfig(
     ...(file === undefined ? [] : encryptionWarnings(file)),
     ...unknownKeys(features),
     ...settingProblems,
+    ...judgeFindings(findings, judging),
     ...placeholdersOfRun(valid, judging),
     ...[...neededCoreSecrets(settings ?? valid), ...ofFeatures]
       .filter(({ key }) => !isSet(key))

@@ -5,6 +5,7 @@ import { ConfigError } from "./problems/configError";
 import { joinProblems } from "./joinProblems";
 import { withDeployedVersions } from "./deployed/state/versions";
 import { unlistedFeature } from "./model/features/unlisted";
+import { judgeFindings } from "./checks/common/judgeFindings";
 import { withFilesBeside } from "./file/filesBeside";
 import { textFix } from "./problems/fix";
 import { placeholdersOfRun } from "./deployed/state/placeholdersOfRun";
@@ -114,7 +115,7 @@ export function validatedSettings(given: ClusterSettings | Settings): Settings {
   const stack = pulumi.getStack();
   // Without undefined values, as in a stack file.
   const written = JSON.parse(JSON.stringify(given)) as Record<string, unknown>;
-  const { sections, locate } = withFilesBeside(".", written);
+  const { sections, findings, locate } = withFilesBeside(".", written);
   const name = valueAt(written, "cluster", "name");
   const resourcesOfCluster = (): unknown =>
     exportedResources()?.filter(
@@ -123,7 +124,12 @@ export function validatedSettings(given: ClusterSettings | Settings): Settings {
   sections["cluster"] = withDeployedVersions(sections["cluster"], stack, resourcesOfCluster, warn);
   const judging = judgingOfRun();
   const { settings, problems, warnings } = validate(sections, undefined, judging);
-  const found = locate([...warnings, ...problems, ...placeholdersOfRun(settings ?? {}, judging)]);
+  const found = locate([
+    ...warnings,
+    ...problems,
+    ...judgeFindings(findings, judging),
+    ...placeholdersOfRun(settings ?? {}, judging),
+  ]);
   const errors = joinProblems(found, { stack, file: undefined }, (text) => void warn(text));
   if (settings === undefined || errors.length > 0) throw new ConfigError(errors, stack);
   return rememberValid(settings);

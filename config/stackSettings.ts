@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Judging } from "./checks/common/judgeFindings";
+import { judgeFindings, type Judging } from "./checks/common/judgeFindings";
 import { ConfigError } from "./problems/configError";
 import { joinProblems } from "./joinProblems";
 import { withDeployedDatabases } from "../migrations/state/databases";
@@ -41,7 +41,7 @@ export function parseSettings(
   judging: Judging = {},
 ): Settings {
   const file = parseStackFile(text, features);
-  const { sections, locate } = withFilesBeside(directory, file.sections);
+  const { sections, findings, locate } = withFilesBeside(directory, file.sections);
   const deployed =
     features === undefined ? sections : withDeployedDatabases(sections, readState).sections;
   const { settings, problems, warnings } = validate(deployed, features, {
@@ -57,7 +57,8 @@ export function parseSettings(
   const found = [...causes].map((cause) =>
     typeof cause === "string" ? notDecrypted(cause) : cause,
   );
-  const errors = joinProblems(locate([...found, ...warnings]), { stack, file }, warn);
+  const all = [...found, ...judgeFindings(findings, judging), ...warnings];
+  const errors = joinProblems(locate(all), { stack, file }, warn);
   if (settings === undefined || errors.length > 0) throw new ConfigError(errors, stack, file);
   return settings;
 }

@@ -215,8 +215,10 @@ export interface ReadyMade {
   readonly dataDirectories?: readonly string[];
   /** Where its program deletes files that it did not create, and a path that only its first start creates. */
   readonly cleans?: { readonly directories: readonly string[]; readonly startedMark: string };
-  /** Another danger of a shared directory at this path: a clause, and what completes "Fix: … at hybrid:apps[0]". */
-  shareRisk?(path: string): { readonly reason: string; readonly edit: string } | undefined;
+  /** Another danger of a shared directory at this path: a clause, and what completes "Fix: … at hybrid:apps[0]". `isLeak` refuses the path. */
+  shareRisk?(
+    path: string,
+  ): { readonly reason: string; readonly edit: string; readonly isLeak?: boolean } | undefined;
 }
 
 /** The first other application of the stack file with this `use`. */

@@ -179,14 +179,22 @@ export const nextcloud: ReadyMade = {
   lanObstacle: besideHostname("sends its cookies only over HTTPS"),
   firstLogin: { user: "admin", secret: "ADMIN_PASSWORD", path: "/login?direct=1" },
   dataDirectories: ["/var/www/html/data"],
-  shareRisk: (path) =>
-    /^\/var\/www\/html\/(?!(config|custom_apps|data|themes)\/)/.test(`${path}/`)
+  shareRisk: (path) => {
+    if (!/^\/var\/www\/html\/(?!(config|custom_apps|data|themes)\/)/.test(`${path}/`))
+      return undefined;
+    const reason = "Nextcloud serves the files there without a login";
+    // This share has the program itself.
+    return path === "/var/www/html"
       ? {
-          reason:
-            "Nextcloud serves the files there without a login, so its first start stops if it finds any",
+          reason: `${reason}, so its first start stops if it finds any`,
           edit: "keep your own files out of it (docs/applications/ready-made.md#nextcloud); for a new Nextcloud, share /var/www/html/data",
         }
-      : undefined,
+      : {
+          reason,
+          edit: "mount the same directory outside /var/www/html, such as below /mnt (docs/applications/ready-made.md#nextcloud),",
+          isLeak: true,
+        };
+  },
   limits: () => ({
     user: "it starts as root, and serves as user 33",
     refusedVariables: {

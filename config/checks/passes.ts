@@ -78,5 +78,8 @@ export function checkSettings(
     ...ofFeatures,
   ];
   const ofPlans = settings.features?.flatMap(({ plan }) => plan.warnings ?? []) ?? [];
-  return [...found, ...ofPlans.map((problem): Problem => ({ ...problem, isWarning: true }))];
+  const judged = ofPlans.flatMap((problem): readonly Problem[] =>
+    problem.finding ? judgeFindings([problem], judging) : [{ ...problem, isWarning: true }],
+  );
+  return [...found, ...judged];
 }

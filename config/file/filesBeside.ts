@@ -9,7 +9,7 @@ import { readProjectFile } from "./projectFile";
 import { wholeNumbers } from "../sections/values/spellings";
 import { isRecord, textOrEmpty, valueAt } from "../base/values";
 import { formatCount } from "./yamlLimits";
-import { withZoneFileLines, type ZoneSource } from "./zoneFileProblems";
+import { proxiedRecords, withZoneFileLines, type ZoneSource } from "./zoneFileProblems";
 
 /* `{file: …}` in `files` and `templates` of an application, the `file` of a zone, and `caFile`. The engine passes only their names. */
 
@@ -35,6 +35,8 @@ interface Resolved {
   readonly sections: Record<string, unknown>;
   /** The files that could be read, by their path below the directory of the stack file. */
   readonly texts: Readonly<Record<string, string>>;
+  /** What stops only a deployment. `locate` does not add these. */
+  readonly findings: readonly Problem[];
   /** Adds the problems of the files to those of `sections`, and names the lines of zone files. */
   readonly locate: (problems: readonly Problem[]) => readonly Problem[];
 }
@@ -128,6 +130,7 @@ export function withFilesBeside(directory: string, written: Entries): Resolved {
   return {
     sections,
     texts: Object.fromEntries(texts),
+    findings: sources.flatMap(proxiedRecords),
     locate: (found) => [...problems, ...withZoneFileLines(found, sources)],
   };
 }

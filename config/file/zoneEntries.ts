@@ -16,6 +16,8 @@ export interface Entry {
   /** Whether it begins with white space, and so has the name of the record before it. */
   readonly isIndented: boolean;
   readonly fields: Field[];
+  /** The text of its comments. */
+  comments: string;
 }
 
 export interface ZoneFileProblem {
@@ -62,8 +64,11 @@ export function zoneEntries(text: string): readonly Entry[] | ZoneFileProblem {
     } else if (word === "\\") {
       const message = "expected a character after the backslash, got the end of the line";
       return { line, message, fix: "remove it; parentheses continue a record in the next line" };
-    } else if (!word.startsWith(";")) {
-      if (entry === undefined) entries.push((entry = { line, isIndented, fields: [] }));
+    } else if (word.startsWith(";")) {
+      if (entry !== undefined) entry.comments += word;
+    } else {
+      if (entry === undefined)
+        entries.push((entry = { line, isIndented, fields: [], comments: "" }));
       const isQuoted = word.startsWith('"');
       const touchesComment = text.charAt(index + word.length) === ";";
       entry.fields.push({ text: isQuoted ? word.slice(1, -1) : word, isQuoted, touchesComment });

@@ -24,6 +24,8 @@ interface ZoneFile {
   readonly problems: readonly ZoneFileProblem[];
   /** The lines whose name the next record inherits. */
   readonly namingLines?: readonly number[];
+  /** The lines of the records that Cloudflare answers with the address of its proxy. */
+  readonly proxiedLines?: readonly number[];
 }
 
 /** The default of `ttlSeconds`, and what Cloudflare means by the TTL 1 in its exports. */
@@ -250,5 +252,9 @@ export function parseZoneFile(text: string, zone: string): ZoneFile {
     .flatMap((entry, index, all) =>
       !entry.isIndented && all[index + 1]?.isIndented ? entry.line : [],
     );
-  return { records: [...reader.records.values()], problems: reader.problems, namingLines };
+  const proxiedLines = entries
+    .filter(({ comments }) => /\bcf-proxied:true\b/i.test(comments))
+    .map(({ line }) => line);
+  const { records, problems } = reader;
+  return { records: [...records.values()], problems, namingLines, proxiedLines };
 }

@@ -16,6 +16,7 @@ export interface ZoneSource {
   /** Those of the syntax. */
   readonly problems: readonly ZoneFileProblem[];
   readonly namingLines?: readonly number[];
+  readonly proxiedLines?: readonly number[];
 }
 
 /** The file of another zone has a problem in each line. */
@@ -87,6 +88,25 @@ function problemsOf({ zone, file }: ZoneSource, found: readonly ZoneFileProblem[
     ...shown(found.filter(({ isWarning }) => isWarning)),
     ...shown(errors),
     ...(errors.length > maximumProblems ? [rest] : []),
+  ];
+}
+
+/** An export of Cloudflare has the address that its proxy hides, and says so only in a comment. */
+export function proxiedRecords({ zone, file, proxiedLines = [] }: ZoneSource): readonly Problem[] {
+  if (proxiedLines.length === 0) return [];
+  const more = proxiedLines.length - maximumProblems;
+  const lines = proxiedLines.slice(0, maximumProblems).join(", ");
+  return [
+    {
+      path: `dns.zones[${zone}].file`,
+      label: `${file}, line${proxiedLines.length > 1 ? "s" : ""} ${lines}${more > 0 ? ` and ${more} more` : ""}`,
+      message:
+        "expected records without Cloudflare's proxy, got cf-proxied:true; the cluster would publish the address behind the proxy, without Cloudflare's certificate and access rules",
+      ...zoneFileFix(
+        `in ${file}, remove the tag cf-proxied:true from each record whose address may be public, and remove the other records with that tag`,
+      ),
+      finding: { name: "proxied-addresses-stay-hidden" },
+    },
   ];
 }
 

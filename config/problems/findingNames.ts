@@ -20,6 +20,7 @@ export const findingNames = [
   "images-take-their-overrides",
   "login-names-are-unique",
   "nodes-can-boot",
+  "oidc-clients-are-restricted",
   "oidc-clients-are-used",
   "overrides-fit-a-new-cluster",
   "pods-fit-into-memory",
@@ -27,6 +28,8 @@ export const findingNames = [
   "postgres-images-have-the-extensions",
   "sealing-certificate-has-its-key",
   "shares-are-nfs-exports",
+  "shares-are-not-served",
+  "vpns-are-not-bypassed",
 ] as const;
 
 export type FindingName = (typeof findingNames)[number];

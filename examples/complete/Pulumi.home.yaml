@@ -40,6 +40,8 @@ config:
   hybrid:login:
     provider:
       issuer: https://auth.example.org/realms/main
+      # yours: restrict each to its groups at the provider (docs/features/login.md#restrict-a-client)
+      restrictedClients: [app-gitlab, app-litellm, app-mediamanager]
       ca: "-----BEGIN CERTIFICATE----- MIIBVTCB+6ADAgECAgEBMAoGCCqGSM49BAMCMBIxEDAOBgNVBAMMB0V4YW1wbGUw IBcNMjYxMjI5MDU1MzM4WhgPMjEyNjEyMDUwNTUzMzhaMBIxEDAOBgNVBAMMB0V4 YW1wbGUwWTATBgcqhkjOPQIBBggqhkjOPQMBBwNCAAT197mNaavRC1CcoblPt4Uv TxBw8ot8BTOcY1FONElrbLUX3rNbEQPocVf/Pn6LWxFRH7sljR4spr755pU472pg o0AwPjAPBgNVHRMBAf8EBTADAQH/MCsGA1UdHgEB/wQhMB+gDzANggtleGFtcGxl Lm9yZ6EMMAqHCAAAAAAAAAAAMAoGCCqGSM49BAMCA0kAMEYCIQDdRA1Z+tRmGl52 vD9pwwOfG4avSENSpNz9/Uv1QdOAFQIhAKBsRz6mqv/M2H/WrreeYbITMYAUGteg I0ygUz0r9yd0 -----END CERTIFICATE-----"
   hybrid:telemetry: { endpoint: "https://otel.example.org:4318" }
   hybrid:sharedStorage: { server: 10.0.2.4, path: /tank/shared }

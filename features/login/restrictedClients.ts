@@ -28,7 +28,7 @@ export function unrestricted(
     {
       path,
       message: `does not keep out people of the provider who are not in ${groups.join(" or ")}: ${reason}`,
-      isWarning: true,
+      finding: { name: "oidc-clients-are-restricted", subject: `client '${client}'` },
       ...editFix(edit === undefined ? atProvider : `${edit} at hybrid:${path}, or ${atProvider}`),
     },
   ];

@@ -43,7 +43,7 @@ const provider = z.strictObject({
     .array(z.string().trim().min(1))
     .optional()
     .describe(
-      "Ids of the clients that you have restricted to their groups at the provider, such as `app-gitlab`. It only ends the preview's warning (docs/features/login.md#restrict-a-client).",
+      "Ids of the clients that you have restricted to their groups at the provider, such as `app-gitlab`. The preview refuses each other client that does not check its groups itself (docs/features/login.md#restrict-a-client).",
     ),
   caFile: rootKeys.caFile,
   ca: z
@@ -95,7 +95,7 @@ export const loginSchema = z
     secondFactor: z
       .enum(["admins", "everyone", "optional"])
       .optional()
-      .describe("Who needs a passkey or a code at Authentik. Default: `optional`, with a warning."),
+      .describe("Who needs a passkey or a code at Authentik. Default: `admins`."),
     people: z.array(person).default([]).describe("People in Authentik."),
     kubectl: kubectl.prefault({}).describe("`kubectl` by person (docs/features/kubectl.md)."),
   })

@@ -1,5 +1,6 @@
 import { editFix } from "../../config/problems/fix";
 import { gatewayNames } from "../../config/model/cluster/hostnames";
+import { homeHostnames } from "../../config/model/network/homeAccess";
 import { formatValue, type Problem } from "../../config/problems/problem";
 import type { EnabledSection } from "../../config/model/features/feature";
 import type { CoreSettings } from "../../config/sections/settings";
@@ -11,7 +12,7 @@ import type { Tenant } from "./requests";
 const domainOf = (hostname: string): string =>
   /[^.]+\.((ac|com?|edu|me|net?|org?)\.[a-z]{2}|[^.]+)$/.exec(hostname)?.[0] ?? hostname;
 
-/** Warns of each tenant whose pages a browser takes for the same site as the owner's. */
+/** Refuses each tenant whose pages a browser takes for the same site as the owner's. */
 export function sharedCookies(
   tenants: readonly Tenant[],
   core: CoreSettings,
@@ -20,6 +21,7 @@ export function sharedCookies(
   const ofOwner = [
     ...(loginOf(enabled, "tenants")?.hosts ?? []),
     ...gatewayNames(core),
+    ...homeHostnames(core.apps),
     ...enabled.map(({ own }) => textOrEmpty(valueAt(own, "hostname"))),
   ];
   return tenants.flatMap(({ listeners, sharesCookies }, index) => {
@@ -30,6 +32,7 @@ export function sharedCookies(
     return {
       path: `tenants[${index}].${name.startsWith("*.") ? "domain" : "hostnames"}`,
       message: `expected another domain than yours, got ${formatValue(name.replace("*.", ""))}; its pages can set cookies for ${otherOf(name) ?? ""}, and send requests with a visitor's session there`,
+      finding: { name: "tenants-share-no-cookies" },
       ...editFix(
         `use another domain, or trust the tenant with 'sharesCookies: true' at hybrid:tenants[${index}]`,
       ),

@@ -36,7 +36,9 @@ const apps = [
   { ...entry, name: "lan", hostname: "lan.example.org", login: "proxy", access: "home" },
   { name: "bot", image: "ghcr.io/me/bot:1.0.0", site: "home", calls: ["board"] },
 ];
-const login = { provider: { issuer: "https://sso.example.net/realms/main" } };
+const login = {
+  provider: { issuer: "https://sso.example.net/realms/main", restrictedClients: ["app-wiki"] },
+};
 const sections = { ...exampleInput("hybrid"), login, monitoring: {}, apps };
 
 let requests: readonly Request[];

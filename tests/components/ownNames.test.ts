@@ -80,7 +80,7 @@ describe("CoreDNS", () => {
     const text = await directivesOf({
       dns: { provider: { name: "cloudflare", zones: ["example.org"] } },
       gateway: { address, hostnames: ["*.example.org", ...hostnames] },
-      tenants: [{ name: "alice", memoryGiB: 1, domain: "alice.example.org" }],
+      tenants: [{ name: "alice", memoryGiB: 1, domain: "alice.example.org", sharesCookies: true }],
       apps: [{ ...blog, access: "home" }],
     });
     const pattern = new RegExp(text.match(/(?<=match ).+/g)?.join("|") ?? "");

@@ -57,6 +57,12 @@ const faults = {
     { ...own, name: "shop", database: { site: "home", image: "postgres:17.2" } },
     { use: "website", hostname: "www.example.org", login: "oidc" },
     { ...own, name: "ledger", image: "postgres:17.6", ports: [5432] },
+    { ...own, name: "torrent", containers: [{ name: "tunnel", image: "qmcgaw/gluetun:v3.41.3" }] },
+    {
+      use: "nextcloud",
+      hostname: "files.example.org",
+      shared: { "/var/www/html/papers": "papers" },
+    },
   ],
 };
 
@@ -70,6 +76,8 @@ const refused = [
   "apps[3].database.image",
   "apps[4].login",
   "apps[5].volumes",
+  "apps[6].containers[0].image",
+  "apps[7].shared",
   "dns.target",
   "dns.zones[0].records[0]",
   "login.people[1].groups[0]",
@@ -131,7 +139,7 @@ describe("the printed exemptions", () => {
     const apps = faults.apps.toReversed();
     const login = { ...faults.login, people: faults.login.people.toReversed() };
     expect(pathsWith({ ...faults, apps, login, policy: { exemptions } })).toEqual([
-      "apps[3].database.locale",
+      "apps[5].database.locale",
     ]);
   });
 

@@ -10,13 +10,20 @@ import {
   isVpnClient,
   startsWithS6,
 } from "../../model/images/knownImages";
+import { appFinding } from "../../problems/finding";
+import type { FindingName } from "../../problems/findingNames";
 import { formatValue, type Problem } from "../../problems/problem";
-import { appWarning, completeAppsOf, keyIn } from "../common/appEntries";
+import { appProblem, completeAppsOf, keyIn } from "../common/appEntries";
 import type { Check } from "../common/check";
 
-/* Settings that work in a compose file and fail in a pod. They are warnings, because an image's name proves nothing. */
+/* Settings that work in a compose file and fail in a pod. An image's name proves nothing, so only a leak is refused. */
 
-type Finding = readonly [key: string, message: string, edit: string];
+type Finding = readonly [
+  key: string,
+  message: string,
+  edit: string,
+  refusal?: FindingName | undefined,
+];
 type Trap = (container: AppContainer, app: App) => Finding | undefined;
 
 const postgresOnVolumeRoot: Trap = (container, app) => {
@@ -47,6 +54,8 @@ const cacheOnVolumeOfApp: Trap = (container, app) => {
 const vpnWithoutCapability: Trap = (container, app) => {
   if (!isVpnClient(container) || container.key === "vpn") return undefined;
   const isMain = container.role === "main";
+  const canLeak = isOutboundVpn(container) && [app.egress].flat().includes("internet");
+  const refusal = canLeak ? "vpns-are-not-bypassed" : undefined;
   if (container.capabilities?.includes("NET_ADMIN") !== true) {
     return isMain
       ? [
@@ -58,6 +67,7 @@ const vpnWithoutCapability: Trap = (container, app) => {
           "image",
           "this VPN container exits without NET_ADMIN, and the application then reaches the internet without it",
           "replace the container by 'vpn' (docs/applications/apps.md#vpn)",
+          refusal,
         ];
   }
   if (isMain) {
@@ -66,12 +76,14 @@ const vpnWithoutCapability: Trap = (container, app) => {
       "containers",
       "they can reach the internet before this VPN has started, and while it restarts",
       "make one of them the application, and replace the VPN by 'vpn' (docs/applications/apps.md#vpn),",
+      refusal,
     ];
   }
   return [
     "image",
     "the application can reach the internet before this VPN container has started",
     "replace the container by 'vpn' (docs/applications/apps.md#vpn)",
+    refusal,
   ];
 };
 
@@ -151,15 +163,20 @@ const traps = [
   probeWithoutHost,
 ];
 
-/** Warns of settings with which a known kind of image does not work. */
+/** Reports settings with which a known kind of image does not work. */
 export const appImageTraps: Check = (settings) =>
   completeAppsOf(settings).flatMap(({ path, app }) =>
     containersOf(app).flatMap((container) =>
       (isSetupStep(container) ? [commandWithDash] : traps).flatMap((trap): readonly Problem[] => {
         const found = trap(container, app);
         if (found === undefined) return [];
-        const [key, message, edit] = found;
-        return [appWarning(path, keyIn(container, key), message, edit)];
+        const [key, message, edit, refusal] = found;
+        const problem = appProblem(path, keyIn(container, key), message, edit);
+        return [
+          refusal === undefined
+            ? { ...problem, isWarning: true }
+            : { ...problem, finding: appFinding(refusal, app.name) },
+        ];
       }),
     ),
   );

@@ -34,23 +34,22 @@ function databasePaths(app: App): readonly string[] {
   ].flatMap((path) => path ?? []);
 }
 
-/** Only warnings: the risk depends on the files in the share, which the first start checks. */
+/** A leak is refused. Any other risk depends on the files in the share, which the first start checks. */
 const risksOf = ({ path, entry, app }: ResolvedApp): readonly Problem[] =>
-  Object.keys(app.shared ?? {}).flatMap((mountPath) => {
-    const risk = app.cleanedShares?.[mountPath]?.includes(mountPath)
-      ? {
-          reason: `'${app.name}' deletes files there, also those that it did not create`,
-          edit: "keep your own files out of it, or choose another path",
-        }
-      : entryOf(entry)?.shareRisk?.(mountPath);
-    return risk
-      ? appWarning(
-          path,
-          "shared",
-          `${mountPath} is unsafe for your files: ${risk.reason}`,
-          risk.edit,
-        )
-      : [];
+  Object.keys(app.shared ?? {}).flatMap((mountPath): readonly Problem[] => {
+    const own = entryOf(entry)?.shareRisk?.(mountPath);
+    const cleaning = {
+      reason: `'${app.name}' deletes files there, also those that it did not create`,
+      edit: "keep your own files out of it, or choose another path",
+    };
+    const isCleaned = app.cleanedShares?.[mountPath]?.includes(mountPath);
+    const risk = isCleaned && !own?.isLeak ? cleaning : own;
+    if (risk === undefined) return [];
+    const message = `${mountPath} is unsafe for your files: ${risk.reason}`;
+    const problem = appProblem(path, "shared", message, risk.edit);
+    return own?.isLeak
+      ? [{ ...problem, finding: appFinding("shares-are-not-served", app.name, mountPath) }]
+      : [{ ...problem, isWarning: true }];
   });
 
 function problemsOf({ path, entry, app }: ResolvedApp, exports: Exports): readonly Problem[] {

@@ -241,7 +241,7 @@ export interface Plan {
   readonly asks?: { readonly [Key in keyof Requests]?: readonly Requests[Key][] };
   /** For `hybrid app password <key of the feature>`. */
   readonly firstLogin?: PlannedAccount;
-  /** Warnings that `check` cannot give, because they depend on requests or on other sections. */
+  /** Warnings that `check` cannot give, because they depend on requests or on other sections. One with a `finding` stops a deployment. */
   readonly warnings?: readonly Problem[];
   /** Lines for the summary of a preview. */
   readonly summary?: readonly string[];

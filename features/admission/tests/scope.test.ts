@@ -14,6 +14,7 @@ import {
 } from "../../../config/deployed/state/admission";
 import type { Plan } from "../../../config/model/features/plan";
 import { parseSettings } from "../../../config/stackSettings";
+import { recordedText } from "../../../tests/support/recordedState";
 import { type Rendered, renderStack } from "../../../tests/support/renderStack";
 import { features } from "../..";
 import check from "../up";
@@ -77,7 +78,7 @@ describe("a new cluster", () => {
   });
 
   it("skips a namespace before its operator is installed, and DNS waits for neither Vault nor Gatekeeper", async () => {
-    const stackFile = textOf("tests/compatibility/50898b88/Pulumi.prod.yaml").replaceAll(
+    const stackFile = recordedText("50898b88", "Pulumi.prod.yaml").replaceAll(
       /^ {2}\S+:\n {4}secure: .*\n/gm,
       "",
     );
@@ -185,7 +186,7 @@ describe("the enforcement in the reserved namespaces", () => {
   });
 
   it("with `warn`, refuses nothing in a namespace that 0.7.0 skipped", () => {
-    const stackFile = textOf("tests/compatibility/50898b88/Pulumi.prod.yaml");
+    const stackFile = recordedText("50898b88", "Pulumi.prod.yaml");
     const { prerequisites: [denying, warning, updated] = [], releases = [] } =
       planOf(stackFile).beforeEnforcement ?? {};
     const formerly = specialNamespaces(recorded("50898b88")) ?? [];

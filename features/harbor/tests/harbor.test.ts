@@ -120,8 +120,12 @@ it("rejects a site without nodes", () => {
 });
 
 describe("with the login", () => {
+  const restrictedClients = ["harbor", "app-paperless", "app-vaultwarden"];
   const more = {
-    login: { provider: { issuer: "https://sso.example.net/realms/main" }, adminGroup: "admins" },
+    login: {
+      provider: { issuer: "https://sso.example.net/realms/main", restrictedClients },
+      adminGroup: "admins",
+    },
   };
 
   it("uses OIDC, and otherwise its own accounts", () => {

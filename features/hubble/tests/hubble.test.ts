@@ -12,7 +12,9 @@ import { proxyPodsOf } from "../../login/requests";
 import { jobsIn } from "../../monitoring/tests/stack";
 import { labelsOf, pageName, ports, relayName } from "../workloads";
 
-const login = { provider: { issuer: "https://sso.example.net/realms/main" } };
+const login = {
+  provider: { issuer: "https://sso.example.net/realms/main", restrictedClients: ["harbor"] },
+};
 const hostname = "hubble.example.org";
 const checked = (sections: Sections) =>
   validate({ ...exampleInput("hybrid"), ...sections }, features);

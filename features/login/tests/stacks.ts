@@ -43,7 +43,12 @@ const board: Feature = {
 };
 
 export const features: Features = { board, login, postgres };
-export const keycloak = { provider: { issuer: "https://sso.example.net/realms/main" } };
+export const keycloak = {
+  provider: {
+    issuer: "https://sso.example.net/realms/main",
+    restrictedClients: ["app-wiki", "app-vaultwarden"],
+  },
+};
 export const wiki = {
   name: "wiki",
   image: "ghcr.io/me/wiki:1.4.2",

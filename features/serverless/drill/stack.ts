@@ -22,7 +22,7 @@ export const stack = (apiSleeps: boolean): Promise<Program> =>
       login,
       serverless: { idleSeconds },
       admission: { requiredLabels: ["owner"] },
-      tenants: [{ name: "alice", memoryGiB: 1, domain: "alice.example.org" }],
+      tenants: [{ name: "alice", memoryGiB: 1, domain: "alice.example.org", sharesCookies: true }],
       apps: [
         drilled("api", {
           hostname: "api.example.org",

@@ -73,7 +73,9 @@ describe("an application with scaleToZero", () => {
   });
 
   it("is not reached through the domain of a tenant", async () => {
-    const tenants = [{ name: "alice", memoryGiB: 1, domain: "alice.example.org" }];
+    const tenants = [
+      { name: "alice", memoryGiB: 1, domain: "alice.example.org", sharesCookies: true },
+    ];
     const objects = await objectsWith(settingsWith({ apps: [sleeper()], tenants }));
     const matches = ofKind(objects, "HTTPRoute", servingNamespace)
       .flatMap((route) => objectsAt(route, "spec", "rules"))

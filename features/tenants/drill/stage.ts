@@ -44,9 +44,16 @@ export const alice = {
   name: "alice",
   memoryGiB: 4,
   domain: "alice.example.org",
+  sharesCookies: true,
   gitlab: "peers/alice",
 };
-export const bob = { name: "bob", memoryGiB: 1, site: "vps", hostnames: ["bob.example.org"] };
+export const bob = {
+  name: "bob",
+  memoryGiB: 1,
+  site: "vps",
+  hostnames: ["bob.example.org"],
+  sharesCookies: true,
+};
 
 /** The YAML documents of a text. */
 /** The web service of the tenant's page, with its placeholders. */

@@ -21,8 +21,8 @@ import { planTenants } from "../plan";
 import type { TenantRequest } from "../requests";
 import { tenantsSchema } from "../schema";
 
-const alice = { name: "alice", memoryGiB: 4, domain: "alice.example.org" };
-const bob = { name: "bob", memoryGiB: 1, hostnames: ["bob.example.org"] };
+const alice = { name: "alice", memoryGiB: 4, domain: "alice.example.org", sharesCookies: true };
+const bob = { name: "bob", memoryGiB: 1, hostnames: ["bob.example.org"], sharesCookies: true };
 const gitops = { url: "https://git.example.org/me/cluster.git" };
 const hostKey = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f";
 
@@ -133,6 +133,7 @@ describe("the checks", () => {
           ...alice,
           name: `t${at}`,
           domain: `t${at}.example.org`,
+          sharesCookies: true,
         })),
       );
     expect(problemsOf(many(62))).toEqual([]);
@@ -372,14 +373,21 @@ it("leaves a metrics-server in custom/ to its owner", async () => {
 });
 
 it.each([
-  [alice, ["tenants[0].domain"]],
-  [bob, ["tenants[0].hostnames"]],
-  [{ ...bob, sharesCookies: true }, []],
-  [{ ...bob, hostnames: ["bob.example.net", "bob.co.uk"] }, []],
-  [{ ...bob, hostnames: ["a.b.example.co.uk"] }, ["tenants[0].hostnames"]],
-])("for the tenant %j, warns of shared cookies at %j", (tenant, paths) => {
+  [{ domain: alice.domain }, ["tenants[0].domain"]],
+  [{ hostnames: bob.hostnames }, ["tenants[0].hostnames"]],
+  [bob, []],
+  [{ hostnames: ["bob.example.net", "bob.co.uk"] }, []],
+  [{ hostnames: ["a.b.example.co.uk"] }, ["tenants[0].hostnames"]],
+  [{ hostnames: ["bob.example.com"] }, ["tenants[0].hostnames"]],
+])("for the tenant %j, refuses shared cookies at %j, but not in a repair", (tenant, paths) => {
   const login = { provider: { issuer: "https://sso.example.co.uk/realms/main" } };
-  expect(planOf(stack([tenant], { login })).warnings?.map(({ path }) => path)).toEqual(paths);
+  const dns = { provider: { name: "cloudflare", zones: ["example.com", "example.org"] } };
+  const apps = [{ use: "jellyfin", hostname: "media.example.com", access: "home" }];
+  const input = stack([{ name: "bob", memoryGiB: 1, ...tenant }], { login, dns, apps });
+  expect(validate(input, features).problems).toMatchObject(
+    paths.map((path) => ({ path, finding: { name: "tenants-share-no-cookies" } })),
+  );
+  expect(validate(input, features, { goesOn: true }).problems).toEqual([]);
 });
 
 it("has the doctor list the released volumes of tenants only", () => {

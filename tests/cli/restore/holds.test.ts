@@ -1,5 +1,3 @@
-import { readFileSync } from "node:fs";
-import path from "node:path";
 import { manifestOf } from "../../../cli/backups/loss/manifest";
 import type { Hold, LostClaim, Recovery } from "../../../cli/backups/loss/record";
 import { blockedBy } from "../../../cli/commands/restore/data/blocked";
@@ -16,12 +14,12 @@ import { partsOfUrn, type Resource } from "../../../cli/stack/state/resources";
 import { csiDrivers } from "../../../cli/stack/vendors/attachedDisks";
 import type { JsonObject } from "../../../config/base/json";
 import { parseState } from "../../../config/base/pulumi/state";
-import { root } from "../../../config/base/root";
 import { databaseLabel } from "../../../config/model/cluster/claimBackups";
 import type { Settings } from "../../../config/sections/settings";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
 import { exampleInput } from "../../support/examples";
+import { recordedText } from "../../support/recordedState";
 import { claim, settingsWith } from "../restoreData/fixtures";
 
 const app = (name: string, more: object = {}) => ({
@@ -189,8 +187,7 @@ describe("a silent node of the running cluster", () => {
 });
 
 describe("the deployment of every feature without the only worker at home", () => {
-  const recorded = (file: string): string =>
-    readFileSync(path.join(root, "tests/compatibility/50898b88", file), "utf8");
+  const recorded = (file: string): string => recordedText("50898b88", file);
   const own = parseSettings(recorded("Pulumi.prod.yaml"), "prod", undefined, undefined, features);
   const node = "talos-pve-worker-0";
   /** As the program declares them in that restore. */

@@ -98,7 +98,9 @@ describe.each(releasesWith("age-identity.txt"))("a state backup of version %s", 
     expect(await restore([...identity, "--remote", remote])).toMatchObject({ code: 0, stderr: "" });
     expect(resourcesOf(imported).length).toBeGreaterThan(100);
     expect(resourcesOf(imported)).toEqual(resourcesOf(recordedText(release, "state.json")));
-    expect(textOf("Pulumi.prod.yaml")).toBe(recordedText(release, "Pulumi.prod.yaml"));
+    expect(textOf("Pulumi.prod.yaml")).toBe(
+      readFileSync(recordedFile(release, "Pulumi.prod.yaml"), "utf8"),
+    );
   });
 });
 
@@ -120,7 +122,9 @@ describe.each(releasesWith("sheet.txt"))("the sheet and the state backup of %s",
       programs: { rclone: "real" },
     });
     expect(fetched).toMatchObject({ code: 0, stderr: "" });
-    expect(textOf("Pulumi.prod.yaml")).toBe(recordedText(release, "Pulumi.prod.yaml"));
+    expect(textOf("Pulumi.prod.yaml")).toBe(
+      readFileSync(recordedFile(release, "Pulumi.prod.yaml"), "utf8"),
+    );
     expect(textOf("index.ts")).toBe(recordedText(release, "index.ts.txt"));
     writeFileSync(path.join(directory, "package.json"), "{}");
     expect(await restore(["--remote", remote])).toMatchObject({ code: 0, stderr: "" });

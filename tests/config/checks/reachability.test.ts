@@ -23,15 +23,10 @@ const authority = (host: string): object => ({
   certificates: { acme: { directory: `https://${host}/directory` } },
 });
 
-it.each(completeNames)(
-  "the complete example %s warns only of the steps at its provider",
-  (name) => {
-    const { warnings } = validate(parseStackFile(completeText(name), features).sections, features);
-    expect(
-      warnings.map(({ fix }) => /add (\S+) to \S+restrictedClients/.exec(fix)?.[1] ?? fix),
-    ).toEqual(name === "home" ? ["app-gitlab", "app-litellm", "app-mediamanager"] : []);
-  },
-);
+it.each(completeNames)("the complete example %s has no problem and no warning", (name) => {
+  const sections = parseStackFile(completeText(name), features).sections;
+  expect(validate(sections, features)).toMatchObject({ problems: [], warnings: [] });
+});
 
 it.each<Case>([
   [

@@ -174,7 +174,6 @@ const sharing = (use: string, path: string) => ({
 it.each([
   ["/var/www/html/data", ["nextcloud /tank/files true", "nextcloud var-www-html application"]],
   ["/var/www/html", ["nextcloud /tank/files true"]],
-  ["/var/www/html/photos", ["nextcloud var-www-html application"]],
 ])("gives a Nextcloud with a share at %s the claims %j", async (path, expected) => {
   const { claims } = await objectsOf(stack([sharing("nextcloud", path)]));
   expect(claims).toEqual(["nextcloud /tank", ...expected, "shares /tank true"]);
@@ -182,7 +181,6 @@ it.each([
 
 it.each([
   ["nextcloud", "/var/www/html", true],
-  ["nextcloud", "/var/www/html/database", true],
   ["nextcloud", "/var/www/html/data", false],
   ["nextcloud", "/mnt/documents", false],
   ["jellyfin", "/cache", true],
@@ -194,6 +192,17 @@ it.each([
   expect(problems).toEqual([]);
   expect(warnings.some(({ message }) => message.startsWith(`${path} is unsafe`))).toBe(warns);
 });
+
+it.each(["documents", "database", "apps/photos"])(
+  "refuses a share that Nextcloud serves at /%s, and renders it in a repair",
+  (directory) => {
+    const input = stack([sharing("nextcloud", `/var/www/html/${directory}`)]);
+    expect(validate(input, features).problems).toMatchObject([
+      { path: "apps[0].shared", finding: { name: "shares-are-not-served" } },
+    ]);
+    expect(validate(input, features, { goesOn: true }).problems).toEqual([]);
+  },
+);
 
 it.each([
   ["nextcloud", "/var/www/html/data", "hides the files"],

@@ -1,5 +1,4 @@
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { pendingUpgrade } from "../../../components/guards/changeGuard";
 import { serverWarnings, vmWarnings } from "../../../components/machines/machineStatus";
@@ -30,7 +29,7 @@ import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import type { Settings } from "../../../config/sections/settings";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
-import { recordedFile, recordedReleases } from "../../support/recordedState";
+import { recordedReleases, recordedText } from "../../support/recordedState";
 import { factsOf } from "../../support/runFacts";
 
 type Edits = Readonly<Record<string, unknown>>;
@@ -126,7 +125,7 @@ it("has an example for every refusal but those of applications and existing mach
 });
 
 describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
-  const recorded = (name: string): string => readFileSync(recordedFile(release, name), "utf8");
+  const recorded = (name: string): string => recordedText(release, name);
   const running = parseSettings(
     recorded("Pulumi.prod.yaml"),
     "prod",

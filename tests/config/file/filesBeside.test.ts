@@ -5,6 +5,7 @@ import { stringify } from "yaml";
 import { messageOf } from "../../../config/base/messageOf";
 import { planZones } from "../../../config/model/dns/plan";
 import type { Settings } from "../../../config/sections/settings";
+import { parseSettings } from "../../../config/stackSettings";
 import { loadSettings } from "../../support/loadSettings";
 import { settingsInput } from "../../support/settings";
 
@@ -173,6 +174,33 @@ far NS ns.example.net.
   ])("gets one warning for %j", (text, record, warning) => {
     expect(recordsOf(text)).toEqual([`a.example.org. ${record}`]);
     expect(warnings).toEqual([expect.stringMatching(warning)]);
+  });
+
+  describe("with records behind Cloudflare's proxy", () => {
+    const zone = `; cf_tags=cf-proxied:true
+a 300 A 192.0.2.1 ; cf_tags=cf-proxied:true
+b 300 A 192.0.2.2 ; cf_tags=cf-proxied:false
+c 300 AAAA 2001:db8::1 ; For the old cluster cf_tags=team:db,cf-proxied:true
+d 300 CNAME origin.example.net. ;cf_tags=cf-proxied:true
+e 300 TXT "; cf_tags=cf-proxied:true"`;
+    const deploy = (text: string): Settings => {
+      writeFileSync(path.join(root, "a.zone"), text);
+      const zones = [{ name: "example.org", file: "a.zone" }];
+      const config = { ...settingsInput(), dns: { ...dns, zones } };
+      return parseSettings(stringify({ config }), "mine", undefined, root);
+    };
+
+    it("stops a deployment at their lines, until the tags are removed", () => {
+      expect(errorOf(() => deploy(zone))).toMatch(
+        /1 problem:\n {2}a\.zone, lines 2, 4, 5: .*got cf-proxied:true[^]*finding: proxied-addresses/,
+      );
+      expect(() => deploy(zone.replaceAll("cf-proxied:true", ""))).not.toThrow();
+    });
+
+    it("stops no other command", () => {
+      expect(recordsOf(zone)).toHaveLength(5);
+      expect(warnings).toEqual([expect.stringContaining("a.zone, lines 2, 4, 5")]);
+    });
   });
 
   it.each([

@@ -28,9 +28,13 @@ export const vault = {
   [keySecrets.admin]: { [defaultKeyNames.admin]: "key-of-the-operator-".padEnd(48, "0") },
 };
 
-const stubLogin = { provider: { issuer } };
+const nameOf = (entry: Entry): string => textAt(entry, "name") || entry.use;
 
-export const sectionsOf = (apps: readonly Entry[], login: object = stubLogin): Sections => ({
+const stubLogin = (apps: readonly Entry[]): object => ({
+  provider: { issuer, restrictedClients: apps.map((entry) => `app-${nameOf(entry)}`) },
+});
+
+export const sectionsOf = (apps: readonly Entry[], login = stubLogin(apps)): Sections => ({
   ...settingsInput(),
   login,
   apps,
@@ -38,14 +42,14 @@ export const sectionsOf = (apps: readonly Entry[], login: object = stubLogin): S
 
 /** Applies the rendered objects of these entries, in a cluster with the login. */
 export const deploy = (context: Context, ...apps: readonly Entry[]): Promise<void> =>
-  deployWith(context, stubLogin, apps);
+  deployWith(context, stubLogin(apps), apps);
 
 export async function deployWith(
   context: Context,
   login: object,
   apps: readonly Entry[],
 ): Promise<void> {
-  const names = apps.map((entry) => textAt(entry, "name") || entry.use);
+  const names = apps.map(nameOf);
   await deployStack(context, sectionsOf(apps, login), names);
 }
 
@@ -64,7 +68,7 @@ export async function deployStack(
 
 /** Runs `hybrid app password` in a project with this entry. */
 export const firstLogin = (context: Context, entry: Entry): Promise<FirstLogin> =>
-  firstLoginIn(context, sectionsOf([entry]), textAt(entry, "name") || entry.use);
+  firstLoginIn(context, sectionsOf([entry]), nameOf(entry));
 
 export async function firstLoginIn(
   { stage }: Context,

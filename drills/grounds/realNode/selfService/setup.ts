@@ -61,6 +61,7 @@ const tenant = (name: string) => ({
   name,
   memoryGiB: 1,
   domain: `${name}.example.org`,
+  sharesCookies: true,
   gitlab: `https://${gitlabHost}/peers/${name}`,
 });
 

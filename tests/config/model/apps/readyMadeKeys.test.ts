@@ -165,7 +165,7 @@ it.each<readonly [string, object, object, RegExp]>([
   ["jellyfin", { login: "oidc" }, {}, /^warning: .*only its own accounts/],
   ["jellyfin", { login: { mode: "oidc", redirects: ["/sso"] } }, { login: authentik }, none],
   ["immich", { files: { "/etc/immich/config.json": "{}" } }, {}, /^warning: has no effect/],
-  ["gitlab", {}, restricted("app-other"), /not in admins or users.*add app-gitlab to/],
+  ["gitlab", {}, restricted("app-other"), /^error: .*not in admins or users.*add app-gitlab to/],
   ["gitlab", {}, restricted("app-gitlab"), none],
   ["gitea", {}, {}, /only one group/],
   [
@@ -176,9 +176,9 @@ it.each<readonly [string, object, object, RegExp]>([
   ],
   ["open-webui", { env: { DEFAULT_USER_ROLE: "user" } }, {}, /your DEFAULT_USER_ROLE/],
   ["open-webui", { bucket: true, env: { S3_BUCKET_NAME: "$(S3_BUCKET)" } }, {}, none],
-  ["own", own, {}, /no setting refers to \$\(OIDC_ALLOWED_GROUPS\)/],
+  ["own", own, {}, /^error: .*no setting refers to \$\(OIDC_ALLOWED_GROUPS\)/],
   ["own", { ...own, env: { GROUPS: "$(OIDC_ALLOWED_GROUPS)" } }, {}, none],
-  ["website", {}, harbor, /Harbor gives.*add harbor to/],
+  ["website", {}, harbor, /^error: .*Harbor gives.*add harbor to/],
   ["website", {}, { ...harbor, ...restricted("harbor") }, none],
   ["website", {}, { ...harbor, login: authentik }, none],
 ])("%s with %j and %j reports %s", (use, keys, sections, expected) => {

@@ -18,7 +18,9 @@ import { record } from "../../../support/record";
 
 const shop = { name: "shop", image: "ghcr.io/me/shop:1.0.0", site: "home", port: 8080 } as const;
 const gitea = { use: "gitea", hostname: "git.example.org" } as const;
-const login = { provider: { issuer: "https://sso.example.net/realms/main" } };
+const login = {
+  provider: { issuer: "https://sso.example.net/realms/main", restrictedClients: ["app-gitea"] },
+};
 
 it("merges an entry with its ready-made application once", () => {
   const merge = jest.spyOn(readyMadeEntries.gitea, "settings");
