@@ -33,6 +33,8 @@ interface StateRestoreRequest extends BackupChoice {
   readonly replaces: boolean;
   /** Overwrite the files of the project too. */
   readonly withProject?: boolean;
+  /** Restore a backup that is not authenticated without a question. */
+  readonly allowsUnauthenticated?: boolean;
   /** Drop pending operations, which an import cannot restore. */
   readonly forgetsPending: boolean;
 }
@@ -109,17 +111,15 @@ export async function restoreState(
     log(
       `warning: the backup is not authenticated. Whoever can write to ${backup.destination.store.root} can have forged it, with code that the preview runs.`,
     );
-    // Whoever can write to the remote could otherwise take the place of the authenticated backups.
-    const hasBucket =
-      sources.problems.length > 0 || sources.all.some(({ store }) => store.isBucket);
-    if (!terminal.isInteractive && hasBucket) {
-      throw new BackupError(
-        `${backup.path}: needs a confirmation. Nothing was changed`,
-        `run the command on a terminal, or add --remote ${shellWord(backup.destination.store.root)}`,
-      );
-    }
-    if (terminal.isInteractive && !(await terminal.confirm("Restore it?"))) {
-      throw new BackupError("not confirmed: nothing was changed");
+    if (request.allowsUnauthenticated !== true) {
+      if (!terminal.isInteractive) {
+        throw new BackupError(
+          `${backup.path}: needs a confirmation. Nothing was changed`,
+          `run the command on a terminal. Or, if only you can write there: ${command} --allow-unauthenticated --remote ${shellWord(backup.destination.store.root)} --at ${backup.time.toISOString()}`,
+        );
+      }
+      if (!(await terminal.confirm("Restore it?")))
+        throw new BackupError("not confirmed: nothing was changed");
     }
   }
   requireRestorable(archive, request.forgetsPending, await pulumi.version(), command);

@@ -78,6 +78,9 @@ export const stateCommands = [
       },
       withProject: { description: "also overwrite the files of the project, after saving them" },
       forgetPending: { description: "drop the pending operations of a killed run" },
+      allowUnauthenticated: {
+        description: "restore a backup without a signature, and run its code, without a question",
+      },
     },
     needs: () => ({
       tools: ["pulumi", "gateway-api", "rclone"],

@@ -20,6 +20,7 @@ type StateRestore = Invocation<{
   readonly replace: boolean;
   readonly withProject: boolean;
   readonly forgetPending: boolean;
+  readonly allowUnauthenticated: boolean;
 }>;
 
 function identityProblems(file: string): readonly string[] {
@@ -57,6 +58,7 @@ export async function run(invocation: StateRestore): Promise<number> {
     replaces: options.replace,
     withProject: options.withProject,
     forgetsPending: options.forgetPending,
+    allowsUnauthenticated: options.allowUnauthenticated,
   });
   if (ofSheet !== undefined) {
     const keys = [

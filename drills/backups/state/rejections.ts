@@ -136,7 +136,15 @@ export const rejected: Drill<DaemonStage> = {
     await context.step("options that the messages name", async () => {
       const ofFormat1 = { content: undefined, hmac: undefined };
       const remote = await remoteWith((one) => ({ ...withPendingOperation(one), ...ofFormat1 }));
-      const { code, stdout } = await state.restore("--remote", remote, "--forget-pending");
+      const options = ["--remote", remote, "--forget-pending"];
+      const { stderr: unasked } = await state.restore(...options);
+      context.check(
+        "format 1 without its option",
+        unasked.includes("--allow-unauthenticated"),
+        true,
+      );
+      context.check("a stack exists", state.hasStack(), false);
+      const { code, stdout } = await state.restore(...options, "--allow-unauthenticated");
       context.check("exit code of format 1 with --forget-pending", code, 0);
       context.check("its warning", stdout.includes("is not authenticated"), true);
       const stackFile = readFileSync(state.stackFile);

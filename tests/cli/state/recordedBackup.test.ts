@@ -84,7 +84,8 @@ describe.each(releasesWith("age-identity.txt"))("a state backup of version %s", 
     expect(declined.stderr).toContain("not confirmed");
     expect(readdirSync(directory)).toEqual(["Pulumi.yaml", "package.json"]);
     const agreed = { isTerminal: true, input: "yes\n" };
-    expect((await restore(identity, { ...addBucket(remote), ...agreed })).stderr).toContain(
+    const allowed = [...identity, "--allow-unauthenticated"];
+    expect((await restore(allowed, { ...addBucket(remote), ...agreed })).stderr).toContain(
       "is forged",
     );
     writeFileSync(path.join(directory, "backup.yaml"), JSON.stringify({ remote }));
@@ -94,8 +95,14 @@ describe.each(releasesWith("age-identity.txt"))("a state backup of version %s", 
     expect(imported).toBe("");
   });
 
-  it("restores the whole state and the stack file", async () => {
-    expect(await restore([...identity, "--remote", remote])).toMatchObject({ code: 0, stderr: "" });
+  it("restores the whole state and the stack file in a script, only with the printed option", async () => {
+    const unasked = await restore([...identity, "--remote", remote]);
+    expect([unasked.code, imported]).toEqual([1, ""]);
+    expect(unasked.calls.join()).not.toContain("pulumi preview");
+    expect(readdirSync(directory)).toEqual(["Pulumi.yaml", "package.json"]);
+    const [, at = ""] = /--allow-unauthenticated --remote .* --at (\S+)/.exec(unasked.stderr) ?? [];
+    const allowed = [...identity, "--allow-unauthenticated", "--remote", remote, "--at", at];
+    expect(await restore(allowed)).toMatchObject({ code: 0, stderr: "" });
     expect(resourcesOf(imported).length).toBeGreaterThan(100);
     expect(resourcesOf(imported)).toEqual(resourcesOf(recordedText(release, "state.json")));
     expect(textOf("Pulumi.prod.yaml")).toBe(
