@@ -26,9 +26,9 @@ config:
       underlayMtuBytes: 1500
       proxmox:
         endpoint: https://10.2.0.2:8006/ # yours
-        # Yours: `true` accepts the self-signed certificate of Proxmox VE. With a publicly trusted certificate,
-        # set the endpoint to its host name and remove this line. Proxmox CSI uses both settings.
-        insecure: true
+        # Unless its certificate is publicly trusted, `hybrid up` shows its fingerprint and adds its root as `ca`.
+        # For plain Pulumi, copy /etc/pve/pve-root-ca.pem from the host:
+        # caFile: pve-root-ca.pem # yours
         node: atlas # yours: name of the Proxmox node
         # Yours: `pvesm status` lists the datastores. With LVM instead of ZFS, use local-lvm for disks and volumes.
         imageDatastore: local

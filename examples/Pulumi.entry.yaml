@@ -11,7 +11,7 @@ config:
       lanCidr: 192.168.1.0/24
       gateway: 192.168.1.1
       nameservers: [192.168.1.1]
-      proxmox: { endpoint: "https://192.168.1.2:8006/", insecure: true, node: pve }
+      proxmox: { endpoint: "https://192.168.1.2:8006/", node: pve }
   hybrid:nodes:
     - { name: vps-0, site: vps, role: worker, serverType: cx23 }
     - name: home-0

@@ -11,7 +11,6 @@ config:
       proxmox:
         # Use an address that outlives one host: no volume attaches while it is unreachable.
         endpoint: https://10.0.2.10:8006/
-        insecure: true
         node: pve-0
         vlanId: 3
         # HA needs datastores that all hosts share.

@@ -40,16 +40,17 @@ function contentOf(names: readonly string[]) {
   };
 }
 
-/** A certificate that is signed with its own key. */
-export async function selfSigned({
-  subject,
-  names = [],
-}: CertificateRequest): Promise<SignedCertificate> {
+/** A certificate that is signed with its own key. @param extensions in place of those of a server or a client */
+export async function selfSigned(
+  { subject, names = [] }: CertificateRequest,
+  extensions?: x509.Extension[],
+): Promise<SignedCertificate> {
   x509.cryptoProvider.set(webcrypto);
   const keys = await webcrypto.subtle.generateKey(ecdsa, true, ["sign", "verify"]);
   const privateKey = await webcrypto.subtle.exportKey("pkcs8", keys.privateKey);
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
     ...contentOf(names),
+    ...(extensions && { extensions }),
     name: subject,
     keys,
     signingAlgorithm: ecdsa,
@@ -109,4 +110,12 @@ export class Authority {
     });
     return certificate.toString("pem");
   }
+}
+
+/** A new root. */
+export async function newAuthority(subject: string): Promise<Authority> {
+  const root = await selfSigned({ subject }, [
+    new x509.BasicConstraintsExtension(true, undefined, true),
+  ]);
+  return new Authority({ cert: btoa(root.certificatePem), key: btoa(root.privateKeyPem) });
 }

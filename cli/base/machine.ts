@@ -37,6 +37,8 @@ export interface Machine {
   readonly readBootState: typeof readBootState;
   /** Whether a command may send requests to this discovery service. */
   readonly mayAskDiscovery: (endpoint: URL) => boolean;
+  /** Whether a command may look at the certificate of Proxmox VE before it needs the API. */
+  readonly mayProbeProxmox: () => boolean;
 }
 
 export const thisMachine: Machine = {
@@ -55,6 +57,7 @@ export const thisMachine: Machine = {
   ensurePlugins: (...args) => ensurePlugins(...args),
   readHardware: (...args) => readHardware(...args),
   readBootState: (...args) => readBootState(...args),
+  mayProbeProxmox: () => !isSimulated(),
   // Simulated nodes register nowhere. A drill with real Talos has a service of its own.
   mayAskDiscovery: ({ hostname }) =>
     !isSimulated() || ("HYBRID_REAL_TALOS" in process.env && !/\btalos\.dev\.?$/.test(hostname)),

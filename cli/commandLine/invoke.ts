@@ -11,6 +11,7 @@ import { startLabProgram } from "../base/lab/labProgram";
 import { requireLinux } from "../base/lab/linux";
 import type { Machine } from "../base/machine";
 import { withAddressNote } from "../deploy/adminAddress/note";
+import { renewProxmoxTrust } from "../deploy/interview/proxmoxTrust";
 import type { Command, Invocation } from "../stack/command";
 import { extended, type StackContext } from "../stack/context";
 import { openContext } from "../stack/openContext";
@@ -98,6 +99,16 @@ function cleanUps(stopsAtOnce: boolean) {
   return { atEnd, end };
 }
 
+/** Lets the owner confirm a new certificate of Proxmox VE, before a command that changes the cluster reads the stack file. */
+async function withProxmoxTrust(
+  { name, stack, options }: Command,
+  invocation: Invocation<never>,
+): Promise<Invocation<never>> {
+  if (!stack || options?.["proxmoxFingerprint"] === undefined) return invocation;
+  const hasChanged = await renewProxmoxTrust(invocation, name === "up");
+  return hasChanged ? extended(invocation, invocation.open()) : invocation;
+}
+
 /** Hands a command its stack, and runs it. @returns its exit code */
 export async function invoke(parsed: ParsedCommand<Command>, own: Process): Promise<number> {
   const { needs, needsNewestState, onLab, stopsAtOnce, load } = parsed.definition;
@@ -116,5 +127,6 @@ export async function invoke(parsed: ParsedCommand<Command>, own: Process): Prom
   if (stopsAtOnce) own.stopAtOnce();
   if (needsNewestState && invocation.stack !== labStack) await refuseOutdatedState(invocation);
   const { run } = await load();
-  return withAddressNote(invocation, () => run(invocation)).finally(end);
+  const trusted = await withProxmoxTrust(parsed.definition, invocation);
+  return withAddressNote(trusted, () => run(trusted)).finally(end);
 }

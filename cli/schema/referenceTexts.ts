@@ -14,7 +14,7 @@ export const sectionExamples: Readonly<Record<keyof CoreSettings, string>> = {
     lanCidr: 10.2.0.0/16
     gateway: 10.2.0.1
     nameservers: [10.2.0.1]
-    proxmox: { endpoint: "https://10.2.0.2:8006/", node: pve, insecure: true }`,
+    proxmox: { endpoint: "https://10.2.0.2:8006/", node: pve }`,
   nodes: `
   - { name: main-vps-0, site: vps, role: controlplane, serverType: cpx31, localPathGiB: 40 }
   - { name: main-home-0, site: home, role: worker, address: 10.2.2.1, vmId: 2201, cores: 4, memoryMiB: 8192 }

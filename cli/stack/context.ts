@@ -50,6 +50,7 @@ export interface StackContext {
   /** Asks the Talos API of a node what waits for its next boot. */
   readonly readBootState: Machine["readBootState"];
   readonly mayAskDiscovery: Machine["mayAskDiscovery"];
+  readonly mayProbeProxmox: Machine["mayProbeProxmox"];
   readonly keyMaker: Machine["keyMaker"];
   readonly terminal: Terminal;
   /** On standard output, or with `--json` on standard error. */

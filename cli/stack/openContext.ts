@@ -24,6 +24,7 @@ import { talosVersionsOf } from "./state/talosVersions";
 import { StackState } from "./state/stackState";
 import { Hetzner } from "./vendors/hetzner";
 import { Proxmox } from "./vendors/proxmox";
+import { withProxmoxRoot } from "./vendors/proxmoxRoot";
 
 export interface ContextRequest extends Pick<
   StackContext,
@@ -41,6 +42,8 @@ export interface ContextRequest extends Pick<
 /** The commands of Pulumi that leave the state as it is. */
 const readsOnly = /^(version|whoami|config|preview|stack (export|output|ls|history))\b/;
 
+const runsEngine = /^(up|preview|refresh|destroy|import)$/;
+
 /** The context of a stack on a machine. It reads nothing yet. */
 export function openContext(request: ContextRequest, machine: Machine): StackContext {
   const { directory, stack, interruption, atEnd, given } = request;
@@ -51,7 +54,9 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
     isVerbose: request.isVerbose,
   });
   const run: RunProgram = async (program, args, { variables, ...options } = {}) => {
-    const env = options.env ?? pulumiEnvironment();
+    const own = options.env ?? pulumiEnvironment();
+    const startsProviders = program === "pulumi" && runsEngine.test(args[0] ?? "");
+    const env = startsProviders ? withProxmoxRoot(request, own) : own;
     try {
       return await machine.run(program, args, { ...options, env: { ...env, ...variables } });
     } catch (error) {
@@ -141,6 +146,7 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
     readHardware: machine.readHardware,
     readBootState: machine.readBootState,
     mayAskDiscovery: machine.mayAskDiscovery,
+    mayProbeProxmox: machine.mayProbeProxmox,
     keyMaker: machine.keyMaker,
     terminal,
     progress,

@@ -7,6 +7,7 @@ import { editFix } from "../../config/problems/fix";
 import { hasAccountAt, hasSite } from "../../config/model/nodes/topology";
 import { guarded } from "../../config/problems/refusal";
 import type { Settings, Site } from "../../config/sections/settings";
+import { requireProviderTrust } from "./proxmoxTrust";
 
 export type VendorProviders = Readonly<Record<"hetzner" | "home", pulumi.ProviderResource>>;
 
@@ -22,6 +23,7 @@ export function providerAt(
 ): pulumi.ProviderResource {
   if (site === "vps")
     return new hcloud.Provider(names.vps, { token: pulumi.secret(tokens.hcloudToken) }, guarded());
+  requireProviderTrust(sites.home.proxmox);
   const { endpoint, insecure } = sites.home.proxmox;
   const apiToken = pulumi.secret(tokens.proxmoxApiToken);
   return new proxmox.Provider(names.home, { endpoint, apiToken, insecure }, guarded());

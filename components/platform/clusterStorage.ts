@@ -22,6 +22,7 @@ import { defaultStorageClass } from "./defaultStorageClass";
 import { rejectDatastoreChange } from "./fixedDatastores";
 import { hcloudCsiValues, hcloudSecret } from "./hcloudCsiValues";
 import { localPathNodes, localPathValues, machineVolumesValues } from "./localPathValues";
+import { canonicalRoots } from "../../config/model/network/trustedRoots";
 import { proxmoxCsiAccount } from "./proxmoxCsiAccount";
 import { proxmoxCsiSecret, proxmoxCsiValuesOf } from "./proxmoxCsiValues";
 import { shareLinker } from "./shareLinks";
@@ -113,20 +114,26 @@ export class ClusterStorage extends pulumi.ComponentResource {
     const installProxmox = (...needs: pulumi.Resource[]) => {
       const { proxmox } = settings.sites.home;
       const account = proxmoxCsiAccount(`${name}-proxmox`, proxmox, child);
+      const root = canonicalRoots(proxmox.ca);
       const proxmoxNamespace = privilegedNamespace("proxmox", charts.proxmoxCsi.namespace);
       const proxmoxConfig = new k8s.core.v1.Secret(
         `${name}-proxmox`,
         {
           metadata: { name: proxmoxCsiSecret.name, namespace: charts.proxmoxCsi.namespace },
-          stringData: { [proxmoxCsiSecret.key]: account.config },
+          stringData: {
+            [proxmoxCsiSecret.key]: account.config,
+            ...(root && { [proxmoxCsiSecret.rootKey]: root }),
+          },
         },
         { ...child, dependsOn: [proxmoxNamespace] },
       );
+      // The driver reads its roots only once.
+      const configHash = openDigest(pulumi.interpolate`${account.config}${root ?? ""}`);
       const chart = charts.proxmoxCsi;
       const release = install(
         "proxmox",
         chart,
-        proxmoxCsiValuesOf(settings, openDigest(account.config), defaultClass),
+        proxmoxCsiValuesOf(settings, configHash, defaultClass),
         [proxmoxConfig, ...account.grants, ...needs],
         rejectDatastoreChange(name),
       );

@@ -11,11 +11,29 @@ import { configHashKey } from "../workloads/configHash";
 export { datastoresByClass, proxmoxStorageClass };
 
 type Proxmox = Settings["sites"]["home"]["proxmox"];
-export const proxmoxCsiSecret = { name: "proxmox-csi-config", key: "config.yaml" } as const;
+export const proxmoxCsiSecret = {
+  name: "proxmox-csi-config",
+  key: "config.yaml",
+  rootKey: "ca.pem",
+} as const;
+
+/** The driver has no setting for a root. As a Go program, it trusts each file in this directory. */
+const rootMount = {
+  extraVolumes: [
+    {
+      name: "proxmox-root",
+      secret: {
+        secretName: proxmoxCsiSecret.name,
+        items: [{ key: proxmoxCsiSecret.rootKey, path: proxmoxCsiSecret.rootKey }],
+      },
+    },
+  ],
+  extraVolumeMounts: [{ name: "proxmox-root", mountPath: "/etc/pki/tls/certs", readOnly: true }],
+};
 
 /** Values of the proxmox-csi-plugin chart. It runs at home, because the VPS cannot reach the Proxmox API. */
 export function proxmoxCsiValues(
-  proxmox: Pick<Proxmox, "node" | "volumeDatastore" | "moreVolumeDatastores">,
+  proxmox: Pick<Proxmox, "node" | "ca" | "volumeDatastore" | "moreVolumeDatastores">,
   configHash: pulumi.Input<string>,
   defaultClass: string,
   hosts: readonly string[] = [proxmox.node],
@@ -24,6 +42,7 @@ export function proxmoxCsiValues(
     existingConfigSecret: proxmoxCsiSecret.name,
     existingConfigSecretKey: proxmoxCsiSecret.key,
     podAnnotations: { [configHashKey]: configHash },
+    ...(proxmox.ca !== undefined && rootMount),
     // For the controller: the chart ignores `controller.nodeSelector`.
     nodeSelector: onSite("home"),
     node: {

@@ -22,7 +22,13 @@ const maximumZoneBytes = 4 * 1_048_576;
 /** Each name and type is a resource. */
 const maximumZoneRecords = 10_000;
 
-const serversWithRoots = ["certificates.acme", "login.provider", "vault.external", ...bucketPaths];
+const serversWithRoots = [
+  "certificates.acme",
+  "login.provider",
+  "vault.external",
+  "sites.home.proxmox",
+  ...bucketPaths,
+];
 
 /** The `file` of an entry, in each form that the schema accepts; empty without one. */
 function fileOf(entry: unknown): string {

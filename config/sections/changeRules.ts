@@ -215,6 +215,8 @@ const rules = {
     ...inPlace,
     note: "Needs the privilege `Sys.Console`, also to switch it off. Migrates each VM to its host.",
   },
+  "sites.home.proxmox.caFile": inPlace,
+  "sites.home.proxmox.ca": inPlace,
   "sites.home.proxmox.insecure": inPlace,
   "sites.home.proxmox.bridge": otherNetwork,
   "sites.home.proxmox.vlanId": otherNetwork,

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { rootKeys } from "./values/rootKeys";
 import { charts } from "../../catalog";
 import { defaultVersions } from "../../catalog/images";
 import { appSchema } from "./app";
@@ -234,10 +235,16 @@ const proxmox = z.strictObject({
     .describe(
       "Whether Proxmox HA restarts the VMs of a failed host on another one. It needs shared datastores. VMs with a GPU stay on their host.",
     ),
+  caFile: rootKeys.caFile.describe(
+    "File beside the stack file with the root of its certificate in PEM, such as a copy of `/etc/pve/pve-root-ca.pem`. Default: `ca`.",
+  ),
+  ca: rootKeys.ca.describe(
+    "The root of its certificate in PEM, in place of `caFile`. `hybrid init` and `hybrid up` write it. Default: only the public roots.",
+  ),
   insecure: z
     .boolean()
     .default(false)
-    .describe("Accept a self-signed certificate, which Proxmox VE has by default."),
+    .describe("Accept any certificate. Whoever answers at `endpoint` then gets the token."),
   bridge: z
     .string()
     .regex(/^[A-Za-z][A-Za-z0-9_.-]{0,14}$/, "an interface name such as 'vmbr0'")

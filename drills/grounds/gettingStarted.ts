@@ -31,7 +31,11 @@ export const blocksOf = (language: string): readonly string[] =>
  * @param own the text to type, or an answer in the form of the table. A row with `undefined` is not asked
  */
 function answersOf(own: Answers): Map<string, string> {
-  const labels = [Object.values(shapes).map(([label]): string => label), ["Home Assistant"]];
+  const labels = [
+    Object.values(shapes).map(([label]): string => label),
+    ["Home Assistant"],
+    ["No", "Yes"],
+  ];
   const rows = [...page().matchAll(/^\| (.*?) +\| (.*?) +\|$/gm)]
     .slice(2)
     .map(([, question = "", answer = ""]) => [question, answer] as const);

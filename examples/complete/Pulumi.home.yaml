@@ -12,7 +12,6 @@ config:
       nameservers: [10.0.3.1]
       proxmox:
         endpoint: https://10.0.2.10:8006/
-        insecure: true
         node: pve-0
         vlanId: 3
         ha: true

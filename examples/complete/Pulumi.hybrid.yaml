@@ -12,7 +12,7 @@ config:
       lanCidr: 10.2.0.0/16
       gateway: 10.2.0.1
       nameservers: [10.2.0.1]
-      proxmox: { endpoint: "https://10.2.0.2:8006/", insecure: true, node: atlas }
+      proxmox: { endpoint: "https://10.2.0.2:8006/", node: atlas }
       extensions: [siderolabs/qemu-guest-agent, siderolabs/nfs-utils, siderolabs/zfs, siderolabs/gvisor]
   hybrid:nodes:
     - { name: vps-0, site: vps, role: controlplane, serverType: cpx31, localPathGiB: 40 }

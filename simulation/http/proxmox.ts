@@ -118,16 +118,26 @@ const failure = (status: number, phrase: string): Reply => ({
   body: { data: null },
 });
 
-/** Answers the requests of the commands and of the provider. @param tokens `user@realm!token=uuid` */
+/**
+ * Answers the requests of the commands and of the provider.
+ *
+ * @param tokens `user@realm!token=uuid`
+ * @param certificates of the host in PEM, by the names of their files
+ */
 export function proxmoxReply(
   store: Store,
   tokens: readonly string[],
   { method, url, authorization, body }: Request,
+  certificates: Readonly<Record<string, string>> = {},
 ): Reply {
   const token = authorization.replace(/^PVEAPIToken=/, "");
   if (!tokens.includes(token)) return failure(401, "Authentication failed!");
   const cluster = new ProxmoxCluster(store, { account: token.split("=")[0] ?? "" });
   const path = url.pathname.replace("/api2/json/", "");
+  if (`${method} ${path}` === "GET nodes/localhost/certificates/info") {
+    const data = Object.entries(certificates).map(([filename, pem]) => ({ filename, pem }));
+    return { status: 200, body: { data } };
+  }
   const handler = route(routes, method, path);
   if (handler === undefined)
     return failure(notSimulated, `Method '${method} /${path}' not implemented`);

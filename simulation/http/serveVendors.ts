@@ -1,11 +1,10 @@
-import { webcrypto } from "node:crypto";
+import { randomUUID, X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type RequestListener, type Server } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
-import { ecdsa } from "../../config/base/secrets/signer";
-import * as x509 from "../../config/base/secrets/x509";
+import { newAuthority } from "../certificates";
 import type { Store } from "../store";
 import { hetznerReply, type HetznerTokens } from "./hetzner";
 import { proxmoxReply } from "./proxmox";
@@ -26,8 +25,9 @@ export interface VendorAccounts {
 export interface ServedVendors {
   /** The value of HCLOUD_ENDPOINT. */
   readonly hetzner: string;
-  /** With a self-signed certificate, like a new installation. */
   readonly proxmox: string;
+  /** Of the certificate that Proxmox serves. */
+  readonly proxmoxFingerprint: string;
   /** The value of HYBRID_PUBLIC_ADDRESS_URL. */
   readonly publicAddressUrl: string;
   /** All requests so far. */
@@ -35,19 +35,23 @@ export interface ServedVendors {
   readonly close: () => void;
 }
 
-/** Where the API of Proxmox listens, with its certificate and key. */
+/** Where the API of Proxmox listens, and with which certificate. */
 export interface ProxmoxPlace {
-  readonly endpoint: URL;
+  /** Default: a free port. */
+  readonly endpoint?: URL;
   readonly cert: string;
   readonly key: string;
+  /** The root that the API returns. It is not in the served chain. */
+  readonly root?: string;
 }
 
-async function selfSigned(): Promise<{ readonly cert: string; readonly key: string }> {
-  const keys = await webcrypto.subtle.generateKey(ecdsa, true, ["sign", "verify"]);
-  const request = { name: "CN=pve", keys, signingAlgorithm: ecdsa };
-  const certificate = await x509.X509CertificateGenerator.createSelfSigned(request, webcrypto);
-  const key = await webcrypto.subtle.exportKey("pkcs8", keys.privateKey);
-  return { cert: certificate.toString("pem"), key: x509.PemConverter.encode(key, "PRIVATE KEY") };
+/** The certificates of a new installation: a root, and one of the host that it has signed. */
+export async function proxmoxInstallation(
+  names: readonly string[] = ["127.0.0.1", "localhost", "pve"],
+): Promise<ProxmoxPlace & { readonly root: string }> {
+  const authority = await newAuthority(`CN=Proxmox Virtual Environment, OU=${randomUUID()}`);
+  const signed = await authority.sign({ subject: "OU=PVE Cluster Node, CN=pve", names });
+  return { cert: signed.certificatePem, key: signed.privateKeyPem, root: authority.certificatePem };
 }
 
 async function listen(server: Server, endpoint?: URL): Promise<string> {
@@ -56,7 +60,7 @@ async function listen(server: Server, endpoint?: URL): Promise<string> {
   return `${address}:${(server.address() as AddressInfo).port}`;
 }
 
-/** Serves the HTTP APIs of the simulated vendors on this machine, as far as the commands and providers use them. @param place default: a free port, with a self-signed certificate */
+/** Serves the HTTP APIs of the simulated vendors on this machine, as far as the commands and providers use them. @param place default: a new installation */
 export async function serveVendors(
   store: Store,
   accounts: VendorAccounts,
@@ -94,14 +98,17 @@ export async function serveVendors(
         : hetznerReply(store, accounts.hetznerTokens, request),
     ),
   );
+  const { cert, key, root } = place ?? (await proxmoxInstallation());
+  const files = { ...(root && { "pve-root-ca.pem": root }), "pve-ssl.pem": cert };
   const proxmox = createTlsServer(
-    place ? { cert: place.cert, key: place.key } : await selfSigned(),
-    listener((request) => proxmoxReply(store, accounts.proxmoxTokens, request)),
+    { cert, key },
+    listener((request) => proxmoxReply(store, accounts.proxmoxTokens, request, files)),
   );
   const plain = `http://${await listen(hetzner)}`;
   return {
     hetzner: `${plain}/v1`,
     proxmox: `https://${await listen(proxmox, place?.endpoint)}/`,
+    proxmoxFingerprint: new X509Certificate(cert).fingerprint256,
     publicAddressUrl: `${plain}/ip`,
     requests,
     close: () => {

@@ -15,7 +15,9 @@ const sections = Object.fromEntries(
 
 /** The servers of the fixtures hold the price of an older order, and those of the example are new. */
 const newNodes = Object.values(prodNodes).map((node) => ({ ...node, orderedOn: undefined }));
-const newSettings = { ...settings(), nodes: newNodes };
+// The fixtures accept any certificate, because each stub of Proxmox has its own.
+const verified = { sites: { home: { proxmox: { insecure: false } } } };
+const newSettings = { ...settings(verified), nodes: newNodes };
 
 describe("Pulumi.prod.yaml", () => {
   test("is valid", () => {

@@ -55,6 +55,8 @@ export interface MachineInput {
   readonly programs?: Readonly<Record<string, FakeProgram>>;
   /** Downloads the missing provider plugins, so the test must set RELEASE_MIRROR. */
   readonly installsPlugins?: boolean;
+  /** Lets a command look at the certificate of Proxmox VE, so the endpoint must be local. */
+  readonly probesProxmox?: boolean;
   /** What the owner types. */
   readonly input?: string | Buffer;
   readonly isTerminal?: boolean;
@@ -129,6 +131,7 @@ export function fakeMachine(given: MachineInput = {}): FakeMachine {
     calls,
     streams: { stdin, stdout, stderr },
     keyMaker,
+    mayProbeProxmox: () => given.probesProxmox === true,
     mayAskDiscovery: ({ hostname }) => hostname === "127.0.0.1",
     readBootState: (target) =>
       Promise.resolve(

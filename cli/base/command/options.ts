@@ -11,3 +11,9 @@ export const verboseOption = { description: "show the log of the engine" } as co
 export const jsonOption = { description: "print JSON" } as const;
 
 export const yesOption = { short: "y", description: "do not ask" } as const;
+
+/** `invoke` stores the root for a command with this option and `stack`, before it runs. */
+export const proxmoxFingerprintOption = {
+  value: "sha256",
+  description: "trust the Proxmox VE with this certificate; 'pvenode cert info' prints it there",
+} as const;

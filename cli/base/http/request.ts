@@ -1,6 +1,8 @@
 import { request as requestHttp } from "node:http";
 import { request as requestHttps } from "node:https";
+import { getCACertificates, type SecureContextOptions } from "node:tls";
 import { messageOf } from "../../../config/base/messageOf";
+import { canonicalRoots } from "../../../config/model/network/trustedRoots";
 import { UnavailableError } from "../unavailableError";
 
 const timeoutMilliseconds = 20_000;
@@ -22,6 +24,8 @@ interface RequestOptions {
   readonly contentType?: string;
   /** Accept any certificate. */
   readonly insecure?: boolean;
+  /** Certificates in PEM that are trusted beside the public roots. */
+  readonly ca?: string | undefined;
   /** Connect with this version of IP only. */
   readonly family?: 4;
   readonly signal?: AbortSignal | undefined;
@@ -35,6 +39,12 @@ export interface HttpResponse {
   /** The server's clock minus the local clock, in seconds; undefined without a Date header. */
   readonly skewSeconds: number | undefined;
 }
+
+/** Trusts these certificates beside the public roots. As in Go, they need not be roots. */
+export const trusting = (ca: string | undefined): SecureContextOptions =>
+  ca === undefined
+    ? {}
+    : { ca: [canonicalRoots(ca) ?? "", ...getCACertificates()], allowPartialTrustChain: true };
 
 /** The command that shows why a server does not respond as expected. */
 export const curlCommand = (address: string | URL): string =>
@@ -54,6 +64,7 @@ export function sendRequest(
     body,
     contentType,
     insecure = false,
+    ca,
     family,
     signal,
   }: RequestOptions = {},
@@ -62,6 +73,7 @@ export function sendRequest(
   const options = {
     method,
     rejectUnauthorized: !insecure,
+    ...trusting(ca),
     agent: false as const,
     family,
     signal: AbortSignal.any([

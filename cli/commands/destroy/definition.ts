@@ -1,4 +1,4 @@
-import { verboseOption, yesOption } from "../../base/command/options";
+import { proxmoxFingerprintOption, verboseOption, yesOption } from "../../base/command/options";
 import { defineCommand } from "../../stack/command";
 
 export const destroyCommand = defineCommand({
@@ -22,6 +22,7 @@ export const destroyCommand = defineCommand({
       description: "leave this site for a later run, because its vendor does not respond",
     },
     skipBackup: { description: "do not back up the state" },
+    proxmoxFingerprint: proxmoxFingerprintOption,
     verbose: verboseOption,
   },
   needs: () => ({ tools: ["pulumi", "rclone"], plugins: true, passphrase: "required" }),

@@ -98,9 +98,9 @@ export async function askHomeSite(
   const addresses = await askAddresses(interview, account, resources, network, count);
 
   const { bridge, vlanId, ...lan } = network;
-  const { endpoint, insecure, token } = await account.login();
+  const { endpoint, insecure, ca, token } = await account.login();
   const login = { endpoint, ...(insecure && { insecure }) };
-  const home = { ...lan, proxmox: { ...login, node: hosts[0], bridge, vlanId, ...storage } };
+  const home = { ...lan, proxmox: { ...login, node: hosts[0], bridge, vlanId, ...storage, ca } };
   setHomeSite(document, home);
   if (hasGateway) document.set(["gateway", "address"], addresses.at(-1));
 

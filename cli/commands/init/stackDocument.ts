@@ -92,7 +92,7 @@ export class StackDocument {
       Scalar: (key, scalar) => {
         const { value: text } = scalar;
         if (key !== "key" && typeof text === "string" && !isPlain(text))
-          scalar.type = "QUOTE_DOUBLE";
+          scalar.type = text.includes("\n") ? "BLOCK_LITERAL" : "QUOTE_DOUBLE";
       },
       Map: (_, map) => {
         map.flow = keys[0] === "apps";

@@ -1,5 +1,5 @@
 import { UsageError } from "../../base/command/exitCodes";
-import { yesOption } from "../../base/command/options";
+import { proxmoxFingerprintOption, yesOption } from "../../base/command/options";
 import { defineCommand } from "../../stack/command";
 
 export const recoverCommand = defineCommand({
@@ -17,6 +17,7 @@ export const recoverCommand = defineCommand({
       isPath: true,
       description: "with --attachments: the etcd snapshot that you are about to restore",
     },
+    proxmoxFingerprint: proxmoxFingerprintOption,
     yes: yesOption,
   },
   needs: ({ attachments }) => ({

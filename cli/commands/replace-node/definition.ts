@@ -1,4 +1,4 @@
-import { verboseOption, yesOption } from "../../base/command/options";
+import { proxmoxFingerprintOption, verboseOption, yesOption } from "../../base/command/options";
 import { defineCommand } from "../../stack/command";
 import { switchesOf } from "./switches";
 
@@ -14,6 +14,7 @@ export const replaceNodeCommand = defineCommand({
     lost: { description: "do not drain the node, also if it responds" },
     deleteData: { description: "accept the loss of the volumes on the node's disk" },
     gpu: { description: "allow the replacement of a GPU node" },
+    proxmoxFingerprint: proxmoxFingerprintOption,
     verbose: verboseOption,
   },
   needs: () => ({

@@ -17,6 +17,7 @@ export type RestoreInvocation = Invocation<{
   readonly backup?: readonly string[];
   readonly skip: readonly string[];
   readonly proxmox: string | undefined;
+  readonly proxmoxFingerprint?: string | undefined;
   readonly proxmoxInsecure: boolean;
   readonly proxmoxTokenFile: string | undefined;
   readonly hcloudTokenFile: string | undefined;

@@ -1,4 +1,9 @@
-import { stackOption, verboseOption, yesOption } from "../../base/command/options";
+import {
+  proxmoxFingerprintOption,
+  stackOption,
+  verboseOption,
+  yesOption,
+} from "../../base/command/options";
 import { questions } from "../../deploy/interview/questions";
 import { defineCommand } from "../../stack/command";
 
@@ -49,6 +54,7 @@ export const restoreCommand = defineCommand({
     },
     planAgain: { description: "plan an unfinished restore again, after a further loss" },
     proxmox: { value: "address", description: "address or URL of the new Proxmox host" },
+    proxmoxFingerprint: proxmoxFingerprintOption,
     proxmoxInsecure: { description: questions.proxmoxInsecure.description },
     proxmoxTokenFile: { value: "file", description: questions.proxmoxTokenFile.description },
     hcloudTokenFile: { value: "file", description: questions.hcloudTokenFile.description },

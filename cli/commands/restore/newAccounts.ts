@@ -3,6 +3,7 @@ import { hasVendor } from "../../../config/model/nodes/topology";
 import { InvalidAnswer } from "../../deploy/interview/answers";
 import { Interview } from "../../deploy/interview/interview";
 import { askProxmoxAccount, showSetup } from "../../deploy/interview/proxmoxAccount";
+import { trustChanges } from "../../stack/vendors/proxmoxCertificate";
 import type { RestoreRun } from "./context";
 import { type StackEdits, withPending } from "./stackEdits";
 import type { Views } from "./vendors";
@@ -13,10 +14,11 @@ export async function askNewAccounts(
   { silence }: Views,
 ): Promise<{ readonly run: RestoreRun; readonly edits: StackEdits }> {
   const { options, interruption } = run;
-  const { lost, proxmox, proxmoxInsecure, proxmoxTokenFile, hcloudTokenFile } = options;
+  const { lost, proxmox, proxmoxFingerprint, proxmoxInsecure, proxmoxTokenFile, hcloudTokenFile } =
+    options;
   const interview = new Interview({
     dialog: await run.terminal.dialog(),
-    options: { proxmox, proxmoxInsecure, proxmoxTokenFile, hcloudTokenFile },
+    options: { proxmox, proxmoxFingerprint, proxmoxInsecure, proxmoxTokenFile, hcloudTokenFile },
     env: process.env,
     interruption,
   });
@@ -32,18 +34,18 @@ export async function askNewAccounts(
   if (
     lost.includes("home") &&
     hasVendor(settings, "proxmox") &&
-    (silence.home ?? proxmox ?? proxmoxTokenFile) !== undefined
+    (silence.home ?? proxmox ?? proxmoxFingerprint ?? proxmoxTokenFile) !== undefined
   ) {
     if (!interview.has("proxmoxTokenFile") && !interview.setting.dialog.prompts)
       showSetup(interview);
     interview.require(["proxmox", "proxmoxTokenFile"]);
-    const account = await askProxmoxAccount(interview, run.proxmox);
-    const [{ home }, { token, ...given }] = [settings.sites, await account.login()];
+    const { home } = settings.sites;
+    const account = await askProxmoxAccount(interview, run.proxmox, home.proxmox.ca);
+    const { token, ...given } = await account.login();
     secrets["proxmoxApiToken"] = token;
-    for (const key of ["endpoint", "insecure"] as const) {
-      if (given[key] !== home.proxmox[key])
-        changes.push({ path: `sites.home.proxmox.${key}`, value: given[key] });
-    }
+    if (given.endpoint !== home.proxmox.endpoint)
+      changes.push({ path: "sites.home.proxmox.endpoint", value: given.endpoint });
+    changes.push(...trustChanges(home.proxmox, given));
     settings = {
       ...settings,
       sites: { ...settings.sites, home: { ...home, proxmox: { ...home.proxmox, ...given } } },

@@ -8,6 +8,7 @@ import { RestoreRecord, steps } from "../../backups/loss/record";
 import { requireCurrentImports } from "../../backups/state/requiredEdits";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { findProject } from "../../deploy/interview/project";
+import { renewProxmoxTrust } from "../../deploy/interview/proxmoxTrust";
 import { printStatus } from "../../health/status/printStatus";
 import { writeCredentials } from "../../stack/cluster/credentials";
 import { extended } from "../../stack/context";
@@ -21,6 +22,7 @@ import {
   type RestoreInvocation,
   type RestoreRun,
   requestedTime,
+  usePassphrase,
 } from "./context";
 import { recoveryText } from "../../backups/recovery/text";
 import { decide } from "./decisions";
@@ -140,6 +142,11 @@ export async function run(typed: RestoreInvocation): Promise<number> {
   }
 
   const journal = readJournal(target);
+  // The plan for a lost home asks for the new host, and for its certificate.
+  if (!options.lost.includes("home") || (journal !== undefined && !options.planAgain)) {
+    await usePassphrase(target);
+    await renewProxmoxTrust(target);
+  }
   if (journal !== undefined && !options.planAgain && !(await awaitsDisks(target, journal))) {
     checkSkipped(journal.recovery, options.skip);
     refuseIdleExport(located, journal);

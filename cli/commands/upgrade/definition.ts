@@ -1,4 +1,4 @@
-import { verboseOption, yesOption } from "../../base/command/options";
+import { proxmoxFingerprintOption, verboseOption, yesOption } from "../../base/command/options";
 import { defineCommand } from "../../stack/command";
 
 export const upgradeCommand = defineCommand({
@@ -12,6 +12,7 @@ export const upgradeCommand = defineCommand({
     yes: yesOption,
     gpu: { description: "allow the reboot of a GPU node" },
     abandon: { description: "cancel an unfinished upgrade; nothing is rolled back" },
+    proxmoxFingerprint: proxmoxFingerprintOption,
     verbose: verboseOption,
   },
   needs: () => ({

@@ -103,6 +103,17 @@ export class Interview {
     );
   }
 
+  /** Asks whether a value is right, by default not. Its option has the value itself. */
+  public confirmation<T>(key: QuestionKey, value: string, read: Read<T>): Promise<T> {
+    const choices = [
+      { value: "no", label: "No" },
+      { value, label: "Yes" },
+    ];
+    return this.#answer(key, {}, read, (prompts) =>
+      prompts.one(questions[key].message, choices, "no"),
+    );
+  }
+
   /** By default, the first choice. @param label of a last choice, which asks for a text */
   public choiceOrText(
     key: QuestionKey,

@@ -1,11 +1,19 @@
 import { isIPv6 } from "node:net";
-import { FixableError } from "../../../config/base/fixableError";
 import { formatValue } from "../../../config/problems/problem";
-import { sendRequest, UntrustedCertificateError } from "../../base/http/request";
+import { refuseSeveral } from "../../base/command/exitCodes";
+import { sendRequest } from "../../base/http/request";
 import { shellWord } from "../../base/terminal/shell";
 import { UnavailableError } from "../../base/unavailableError";
 import { requiredPrivileges } from "../../health/doctor/proxmoxToken";
 import type { Proxmox } from "../../stack/vendors/proxmox";
+import {
+  certificateFault,
+  fingerprintLines,
+  requireFingerprint,
+  rootOf,
+  type ServedCertificate,
+  servedCertificate,
+} from "../../stack/vendors/proxmoxCertificate";
 import { InvalidAnswer } from "./answers";
 import type { Interview } from "./interview";
 
@@ -46,21 +54,15 @@ export function endpointIn(answer: string): string {
   return `${url.origin}/`;
 }
 
-/** Whether the certificate is trusted. The request has no token. @throws UnavailableError */
-async function isTrusted(endpoint: string, signal: AbortSignal): Promise<boolean> {
+/** The request has no token. @throws UnavailableError */
+async function requireApi(endpoint: string, signal: AbortSignal): Promise<void> {
   const url = new URL("api2/json/version", endpoint);
-  const expectApi = async (insecure: boolean): Promise<boolean> => {
-    const { status } = await sendRequest(url, { insecure, signal });
-    if (status === 401) return !insecure;
-    throw new InvalidAnswer(
-      `expected the API of Proxmox VE at ${endpoint}, got HTTP ${status}`,
-      "give the address and the port of its web interface",
-    );
-  };
-  return expectApi(false).catch((error: unknown) => {
-    if (error instanceof UntrustedCertificateError) return expectApi(true);
-    throw error;
-  });
+  const { status } = await sendRequest(url, { insecure: true, signal });
+  if (status === 401) return;
+  throw new InvalidAnswer(
+    `expected the API of Proxmox VE at ${endpoint}, got HTTP ${status}`,
+    "give the address and the port of its web interface",
+  );
 }
 
 export function tokenIn(answer: string): string {
@@ -102,38 +104,51 @@ export async function requirePrivileges(
       );
 }
 
-async function askEndpoint(
-  interview: Interview,
-): Promise<{ readonly endpoint: string; readonly insecure: boolean }> {
-  const { dialog, interruption } = interview.setting;
-  const { endpoint, insecure } = await interview.text("proxmox", {}, async (answer) => {
-    const url = endpointIn(answer);
-    dialog.say(`Connecting to ${url}`);
-    return { endpoint: url, insecure: !(await isTrusted(url, interruption)) };
+function askEndpoint(interview: Interview, ca: string | undefined): Promise<ServedCertificate> {
+  const { dialog, interruption, options } = interview.setting;
+  return interview.text("proxmox", {}, async (answer) => {
+    const endpoint = endpointIn(answer);
+    dialog.say(`Connecting to ${endpoint}`);
+    await requireApi(endpoint, interruption);
+    const served = await servedCertificate(endpoint, ca, interruption);
+    const fault = options.proxmoxInsecure === true ? undefined : certificateFault(served);
+    if (fault) throw fault;
+    return served;
   });
-  if (!insecure) return { endpoint, insecure };
-  const choices = [
-    { value: "yes", label: "Yes", hint: "someone in your network could read the token" },
-    { value: "no", label: "No, stop here" },
-  ];
-  const answer = await interview.choice("proxmoxInsecure", choices, {
-    offered: "yes",
-    kind: "guessed",
-  });
-  if (answer === "yes") return { endpoint, insecure };
-  throw new FixableError(
-    `${endpoint}: its certificate is not trusted`,
-    "install a publicly trusted one and run 'hybrid init --proxmox <its host name>', or run 'hybrid init --proxmox-insecure'",
-  );
 }
 
-/** Asks for the address and the token. No token is sent before the user has accepted the certificate. */
-export async function askProxmoxAccount(interview: Interview, proxmox: Proxmox): Promise<Proxmox> {
-  const address = await askEndpoint(interview);
+async function confirmCertificate(interview: Interview, served: ServedCertificate): Promise<void> {
+  const key = "proxmoxFingerprint";
+  if (!interview.has(key)) interview.setting.dialog.show(fingerprintLines(served));
+  await interview.confirmation(key, served.certificate.fingerprint256, (answer) => {
+    requireFingerprint(served, answer);
+  });
+}
+
+/**
+ * Asks for the address and the token. No token is sent before the user has confirmed the certificate.
+ *
+ * @param knownRoot that of the stack file
+ */
+export async function askProxmoxAccount(
+  interview: Interview,
+  proxmox: Proxmox,
+  knownRoot?: string,
+): Promise<Proxmox> {
+  const { proxmoxFingerprint, proxmoxInsecure } = interview.setting.options;
+  refuseSeveral({ "proxmox-fingerprint": proxmoxFingerprint, "proxmox-insecure": proxmoxInsecure });
+  const served = await askEndpoint(interview, knownRoot);
+  const { endpoint, certificate, isTrusted } = served;
+  const insecure = !isTrusted && proxmoxInsecure === true;
+  const isNew = !isTrusted && !insecure;
+  const keptRoot = insecure ? undefined : knownRoot;
+  if (isNew) await confirmCertificate(interview, served);
   const read = async (answer: string): Promise<Proxmox> => {
-    const account = proxmox.withLogin({ ...address, token: tokenIn(answer) });
+    const trusting = (ca: string | undefined): Proxmox =>
+      proxmox.withLogin({ endpoint, insecure, ca, token: tokenIn(answer) });
+    const account = trusting(isNew ? certificate.toString() : keptRoot);
     await requirePrivileges(account, requiredPrivileges);
-    return account;
+    return isNew ? trusting(await rootOf(served, account)) : account;
   };
   return interview.secret("proxmoxTokenFile", read, () => {
     showSetup(interview);

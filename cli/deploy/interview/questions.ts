@@ -1,3 +1,5 @@
+import { proxmoxFingerprintOption } from "../../base/command/options";
+
 /** The examples in `examples/`, each with its name for people and what it survives. */
 export const shapes = {
   "one-vps": ["One VPS", "at Hetzner; each reboot is downtime"],
@@ -94,9 +96,14 @@ const table = {
     value: "address",
     site: "home",
   },
+  proxmoxFingerprint: {
+    message: "Does the host print the same fingerprint?",
+    ...proxmoxFingerprintOption,
+    site: "home",
+  },
   proxmoxInsecure: {
-    message: "Its certificate is not trusted, as in a new installation. Accept any certificate?",
-    description: "accept a self-signed certificate of Proxmox VE",
+    message: "Accept any certificate?",
+    description: "accept any certificate of Proxmox VE: whoever answers there gets the token",
     site: "home",
   },
   proxmoxTokenFile: {

@@ -52,12 +52,20 @@ export function accountsOf(
   const { hetzner, proxmox } = context;
   return {
     vps: accountAt("vps", hetzner, (inputs) => hetzner.withToken(textAt(inputs, "token"))),
-    home: accountAt("home", proxmox, (inputs) =>
-      proxmox.withLogin({
-        endpoint: textAt(inputs, "endpoint"),
-        insecure: templateText(valueAt(inputs, "insecure")) === "true",
+    home: accountAt("home", proxmox, (inputs) => {
+      const endpoint = textAt(inputs, "endpoint");
+      // The state has no root, and keeps `insecure` until the next deployment.
+      const own = hasAccountAt(context.settings, "home")
+        ? context.settings.sites.home.proxmox
+        : undefined;
+      const wasInsecure = templateText(valueAt(inputs, "insecure")) === "true";
+      const insecure = own?.endpoint === endpoint ? own.insecure : wasInsecure;
+      return proxmox.withLogin({
+        endpoint,
+        insecure,
+        ca: own?.ca,
         token: textAt(inputs, "apiToken"),
-      }),
-    ),
+      });
+    }),
   };
 }

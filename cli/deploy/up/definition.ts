@@ -1,5 +1,5 @@
 import type { Needs } from "../../base/command/definition";
-import { verboseOption, yesOption } from "../../base/command/options";
+import { proxmoxFingerprintOption, verboseOption, yesOption } from "../../base/command/options";
 import { skippable } from "./skippableChecks";
 
 /** What the definitions of the commands share that end as `hybrid up`. */
@@ -22,6 +22,7 @@ export const deployment = {
       repeats: true,
       description: "change the version of this application without a backup",
     },
+    proxmoxFingerprint: proxmoxFingerprintOption,
     verbose: verboseOption,
   },
   needs: (): Needs => ({

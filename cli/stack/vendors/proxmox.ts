@@ -1,3 +1,4 @@
+import { X509Certificate } from "node:crypto";
 import { z } from "zod";
 import type { PciFunction } from "../../../config/model/nodes/iommuGroup";
 import { proxmoxHosts } from "../../../config/model/nodes/proxmoxHosts";
@@ -14,11 +15,10 @@ import { UnavailableError } from "../../base/unavailableError";
 import { requireSecret, type SecretSource } from "../secrets";
 import type { ProxmoxPlace } from "./diskIdentity";
 
-/** Proxmox VE uses a self-signed certificate until another one is installed. */
+/** It names no fingerprint: that of whoever has answered proves nothing. */
 const certificateFix = (stack: string): string =>
-  `pulumi config set --stack ${stack} --path hybrid:sites.home.proxmox.insecure true; ` +
-  "then someone in your network could read the token. Or install a publicly trusted certificate in Proxmox VE, and use its host name in " +
-  "hybrid:sites.home.proxmox.endpoint";
+  `run 'hybrid up --stack ${stack}' or your repair on a terminal, and confirm the certificate. ` +
+  "Or add --proxmox-fingerprint with what 'pvenode cert info' prints on the host";
 
 const permissionsSchema = z.object({
   data: z.record(z.string(), z.record(z.string(), z.number())),
@@ -118,9 +118,14 @@ export type PlacedDisk = ProxmoxDisk & ProxmoxPlace;
 /** Whether the CSI driver has created a disk: `local-zfs:vm-9999-pvc-…`, or as a file `local:9999/vm-9999-pvc-….raw`. */
 export const isCsiDisk = (volid: string): boolean => /[:/]vm-\d+-pvc-/.test(volid);
 
-export interface ProxmoxLogin {
-  readonly endpoint: string;
+export interface ProxmoxTrust {
   readonly insecure: boolean;
+  /** In PEM. It is trusted beside the public roots. */
+  readonly ca?: string | undefined;
+}
+
+export interface ProxmoxLogin extends ProxmoxTrust {
+  readonly endpoint: string;
   readonly token: string;
 }
 
@@ -141,8 +146,8 @@ export class Proxmox {
 
   public async login(): Promise<ProxmoxLogin> {
     if (this.givenLogin !== undefined) return this.givenLogin;
-    const { endpoint, insecure } = this.context.settings.sites.home.proxmox;
-    return { endpoint, insecure, token: await requireSecret(this.context, "proxmoxApiToken") };
+    const { endpoint, insecure, ca } = this.context.settings.sites.home.proxmox;
+    return { endpoint, insecure, ca, token: await requireSecret(this.context, "proxmoxApiToken") };
   }
 
   /** Ctrl-C does not end a change. */
@@ -150,12 +155,12 @@ export class Proxmox {
     path: string,
     method: "GET" | "POST" | "PUT" | "DELETE" = "GET",
   ): Promise<[URL, HttpResponse]> {
-    const { endpoint, insecure, token } = await this.login();
+    const { endpoint, insecure, ca, token } = await this.login();
     const url = new URL(`api2/json/${path}`, endpoint);
     const signal = method === "GET" ? this.context.interruption : undefined;
     const authorization = `PVEAPIToken=${token}`;
     try {
-      return [url, await sendRequest(url, { method, authorization, insecure, signal })];
+      return [url, await sendRequest(url, { method, authorization, insecure, ca, signal })];
     } catch (error) {
       // `hybrid init` has no stack file to correct.
       if (!(error instanceof UntrustedCertificateError) || this.context.stack === "") throw error;
@@ -192,6 +197,17 @@ export class Proxmox {
       throw new UnavailableError(`Proxmox VE returned HTTP ${status} ${phrase}`, curlCommand(url));
     }
     return Object.keys(parsed.data.data["/"] ?? {});
+  }
+
+  /** The root of the Proxmox cluster, and the certificates of the host that answers. Every token may read them. */
+  public async certificates(): Promise<readonly X509Certificate[]> {
+    const files = await this.#list(
+      "nodes/localhost/certificates/info",
+      z.array(z.object({ pem: z.string() })),
+      "its certificates",
+      "after a new installation, run 'hybrid restore --lost home'. For a new token alone: hybrid secret set proxmoxApiToken",
+    );
+    return files.map(({ pem }) => new X509Certificate(pem));
   }
 
   /** The hosts of the Proxmox cluster; one without a cluster. */

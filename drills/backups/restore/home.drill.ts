@@ -130,7 +130,15 @@ async function loseHome(estate: Estate, owner: Owner): Promise<void> {
   await putBackup(bucket, owner, "photos");
   burnHome(estate);
   accounts.proxmoxTokens = [proxmoxToken(2)];
-  const args = ["restore", "--lost", "home", "--proxmox", vendors.proxmox, "--proxmox-insecure"];
+  const args = [
+    "restore",
+    "--lost",
+    "home",
+    "--proxmox",
+    vendors.proxmox,
+    "--proxmox-fingerprint",
+    vendors.proxmoxFingerprint,
+  ];
   const variables = { PROXMOX_VE_API_TOKEN: proxmoxToken(2) };
   const file = readStackFile(owner.project, stack);
   checkEnd(context, await owner.hybrid(args, { variables }), 1, "EUR a month", "not confirmed");

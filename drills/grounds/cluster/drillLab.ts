@@ -65,7 +65,7 @@ export class DrillLab extends Lab {
     };
     replace(["hybrid:sites", "home", "proxmox"], {
       endpoint: this.vendors.proxmox,
-      insecure: true,
+      insecure: !file.hasIn(["config", "hybrid:sites", "home", "proxmox", "ca"]),
     });
     replace(["hybrid:backup"], { bucket: "drill", endpoint: `http://${this.bucketHost}` });
     acceptLoopback(file, this.networks);

@@ -104,6 +104,10 @@ export async function initStack(
   owner: Owner,
   { name = stack, shape, sections, endpoint = bucket.endpoint, machine }: StackChoice,
 ): Promise<void> {
+  // An earlier release lacks the option, and accepts any certificate.
+  const option = "--proxmox-fingerprint";
+  const { stdout: help } = await owner.hybrid(["init", "--help"]);
+  const trust = help.includes(option) ? [option, vendors.proxmoxFingerprint] : [];
   const args = [
     [
       "init",
@@ -118,7 +122,7 @@ export async function initStack(
       `ops@${domain}`,
     ],
     ["--backup-endpoint", endpoint, "--backup-bucket", "drill"],
-    machine ?? (shape === "one-vps" ? [] : ["--proxmox", vendors.proxmox]),
+    machine ?? (shape === "one-vps" ? [] : ["--proxmox", vendors.proxmox, ...trust]),
   ].flat();
   const variables = {
     HCLOUD_TOKEN: hetznerToken(1),
@@ -182,7 +186,14 @@ export function burnHome({ context }: Estate): void {
 
 /** Restores from the recovery sheet, after `burnHome`. */
 export function restoreAtNewHome({ sheet, vendors }: Estate, owner: Owner): Promise<Typed> {
-  const newHome = ["--lost", "home", "--proxmox", vendors.proxmox, "--proxmox-insecure"];
+  const newHome = [
+    "--lost",
+    "home",
+    "--proxmox",
+    vendors.proxmox,
+    "--proxmox-fingerprint",
+    vendors.proxmoxFingerprint,
+  ];
   const variables = { PROXMOX_VE_API_TOKEN: proxmoxToken(1) };
   return owner.hybrid(["restore", sheet, ...newHome, "--yes"], { variables });
 }

@@ -84,7 +84,14 @@ async function init(first: FirstCluster): Promise<void> {
   const { context, owner, vendors } = first;
   const args = [
     ["init", "--defaults", "--shape", "hybrid", "--dns", "cluster", "--domain", domain],
-    ["--email", `ops@${domain}`, "--proxmox", vendors.proxmox],
+    [
+      "--email",
+      `ops@${domain}`,
+      "--proxmox",
+      vendors.proxmox,
+      "--proxmox-fingerprint",
+      vendors.proxmoxFingerprint,
+    ],
   ].flat();
   const variables = { HCLOUD_TOKEN: hetznerToken, PROXMOX_VE_API_TOKEN: proxmoxToken };
   const command = (at?: Conversation["at"]): Promise<Finished> =>

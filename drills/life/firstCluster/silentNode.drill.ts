@@ -84,7 +84,16 @@ async function run(context: DrillContext): Promise<void> {
     });
     const owner = new Owner(context.stage, vendors.variables);
     await context.step("a VM never answers, and is destroyed", async () => {
-      await init(context, owner, "--shape", "one-vm", "--proxmox", vendors.proxmox);
+      await init(
+        context,
+        owner,
+        "--shape",
+        "one-vm",
+        "--proxmox",
+        vendors.proxmox,
+        "--proxmox-fingerprint",
+        vendors.proxmoxFingerprint,
+      );
       prepareForLab(context, owner);
       checkEnd(context, await owner.hybrid(up(true)), 1, "nothing answers. Fix:", "proxmox.vlanId");
       await destroy(owner);

@@ -8,7 +8,7 @@ config:
       lanCidr: 192.168.1.0/24
       gateway: 192.168.1.1
       nameservers: [192.168.1.1]
-      proxmox: { endpoint: "https://192.168.1.2:8006/", insecure: true, node: pve }
+      proxmox: { endpoint: "https://192.168.1.2:8006/", node: pve }
   hybrid:nodes:
     - { name: vps-0, site: vps, role: controlplane, serverType: cx33, localPathGiB: 20, primaryIpv4: { id: 1000001, address: 203.0.113.10 } }
     - { name: vps-1, site: vps, role: controlplane, serverType: cx33, localPathGiB: 20, primaryIpv4: { id: 1000002, address: 203.0.113.11 } }

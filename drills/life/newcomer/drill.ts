@@ -71,11 +71,9 @@ async function start(walk: Walk): Promise<void> {
   // A new Proxmox VE has a certificate of its own.
   const refusal = await owner.hybrid(up(true));
   requireEnd(context, refusal, 1, "certificate is not trusted");
-  requireEnd(
-    context,
-    await owner.shell(/pulumi config set [^;]*/.exec(refusal.output)?.[0] ?? "false", {}),
-    0,
-  );
+  const fingerprint = `--proxmox-fingerprint=${walk.vendors.proxmoxFingerprint}`;
+  const declined = await owner.hybrid([...up(false), fingerprint]);
+  requireEnd(context, declined, 1, "now verifies Proxmox VE", "not confirmed");
   await type("up-first", up(true));
   await type("status", ["status"]);
   requireEnd(context, await owner.hybrid(["sheet", "--save"]), 0);

@@ -38,6 +38,7 @@ type Context = DrillContext<Home>;
 const answers = {
   "Which shape": `choose "${shapes.machine[0]}"`,
   "Address of the Proxmox host": undefined,
+  "Does the host print the same fingerprint": undefined,
   "Proxmox API token": undefined,
   "Address that the screen of the machine shows": lease.address,
   "To erase this data": "erase",

@@ -63,12 +63,13 @@ async function createProject({ context, owner, vendors, accounts }: Production):
     .replaceAll(/example\.(org|net)/g, domain)
     .replace(/203\.0\.113\.\d+/, accounts.publicAddress);
   const sections = configOf(context.stage.lab.adopt(example));
-  const line = `init --defaults --shape hybrid --dns cluster --domain ${domain} --email ops@${domain} --proxmox ${vendors.proxmox}`;
+  const line = `init --defaults --shape hybrid --dns cluster --domain ${domain} --email ops@${domain} --proxmox ${vendors.proxmox} --proxmox-insecure`;
   checkEnd(context, await owner.hybrid(line.split(" "), { variables: tokens }), 0, "hybrid up");
   owner.edit((file) => {
     const secrets = Object.entries(configOf(file.toString())).filter(([, one]) => isSecret(one));
     file.set("config", file.createNode({ ...sections, ...Object.fromEntries(secrets) }));
     file.setIn(["config", "hybrid:sites", "home", "proxmox", "endpoint"], vendors.proxmox);
+    file.setIn(["config", "hybrid:sites", "home", "proxmox", "insecure"], true);
   });
   prepareForLab(context, owner);
 }

@@ -19,6 +19,7 @@ import type { Declaration } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
 import { leftovers } from "../../grounds/cluster/leftovers";
 import { simulatedHetzner } from "../../../lab/recover/simulatedHetzner";
+import { verifiesCertificate } from "./certificate";
 import { Accounts, installProviders, tokens } from "./plugins";
 
 /* What the production example lacks: an ISO, a new primary IP, HA, a shared IOMMU group, updates, and hardware that was added by hand. */
@@ -174,9 +175,10 @@ async function runSteps(
 export const providerMachines: Declaration = {
   name: "provider-machines",
   description:
-    "the real providers create, recover, update and delete machines, without a cluster: each change settles",
+    "the real providers create, recover, update and delete machines, without a cluster: each change settles, and only the verified Proxmox gets the token",
   tools: ["providers"],
   run: async (context) => {
+    await verifiesCertificate(context);
     const [project, accounts] = [EngineProject.ofFixture("machines"), new Accounts()];
     const vendors = await serveVendors(project.world, accounts);
     try {

@@ -74,7 +74,15 @@ export async function initWith(
 ): Promise<void> {
   const { owner, vendors } = context.stage;
   const args = [
-    ["init", "--defaults", "--proxmox", vendors.proxmox, ...options],
+    [
+      "init",
+      "--defaults",
+      "--proxmox",
+      vendors.proxmox,
+      "--proxmox-fingerprint",
+      vendors.proxmoxFingerprint,
+      ...options,
+    ],
     ["--domain", domain, "--email", `ops@${domain}`],
   ].flat();
   const variables = { PROXMOX_VE_API_TOKEN: proxmoxToken, HCLOUD_TOKEN: hetznerToken };

@@ -33,7 +33,9 @@ it.each(Object.keys(shapes))("hybrid preview accepts what init writes for %s", a
   const example = exampleText(shape);
   await printed([
     ...`init --shape ${shape} --defaults --email me@mine.test --domain mine.test`.split(" "),
-    ...(example.includes("site: home") ? ["--proxmox", proxmox] : []),
+    ...(example.includes("site: home")
+      ? ["--proxmox", proxmox, "--proxmox-fingerprint", world().proxmoxFingerprint]
+      : []),
     ...(example.includes("hybrid:dns") ? ["--dns", "cluster"] : []),
   ]);
   expect(await printed(["preview", "--skip-types"])).toMatch(/(vps|home)-0/);

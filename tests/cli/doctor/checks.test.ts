@@ -114,13 +114,13 @@ describe("a self-signed certificate of Proxmox VE", () => {
     proxmox.close();
   });
 
-  it("is reported with a fix that names both settings and the stack", async () => {
+  it("is reported with a fix that keeps the verification", async () => {
     const settings = { sites: { home: { proxmox: { insecure: false } } } };
     const [only] = await check("proxmox", { origin: proxmox.origin, settings });
     expect(only).toMatchObject({ outcome: "problem", subject: "endpoint" });
     expect(only?.seen).toContain("certificate is not trusted (DEPTH_ZERO_SELF_SIGNED_CERT)");
     expect(only?.fix).toMatch(
-      /^pulumi config set --stack test --path hybrid:sites\.home\.proxmox\.insecure true; .* could read the token\. Or .*endpoint$/,
+      /^run 'hybrid up --stack test' .* on a terminal.* --proxmox-fingerprint/,
     );
     expect(proxmox.requests).toEqual([]);
   });

@@ -1,3 +1,4 @@
+import { X509Certificate } from "node:crypto";
 import type { Prompts } from "../../../cli/base/terminal/dialog";
 import { askAlerts } from "../../../cli/commands/init/alerts";
 import { askCluster } from "../../../cli/commands/init/askCluster";
@@ -81,6 +82,7 @@ const script = (shape: string, options: AnswerOptions = {}, rest: Run = {}) =>
     ...rest,
     options: {
       proxmox: world().proxmox,
+      proxmoxFingerprint: world().proxmoxFingerprint,
       email: "me@mine.test",
       defaults: true,
       machine: "127.2.0.10",
@@ -137,7 +139,10 @@ it.each(Object.entries({ "one-vps": 3, vps: 3, "one-vm": 4, home: 4, entry: 5, h
     const prompts: Prompts = {
       text,
       secret: text,
-      one: (_, __, offered = "") => Promise.resolve(offered),
+      one: (message, _, offered = "") =>
+        Promise.resolve(
+          message === questions.proxmoxFingerprint.message ? world().proxmoxFingerprint : offered,
+        ),
       some: (_, __, offered) => Promise.resolve(offered),
     };
     const { settings, warnings } = await ask(shape, { prompts });
@@ -315,15 +320,33 @@ describe("Hetzner", () => {
 });
 
 describe("Proxmox VE", () => {
-  it("gets no token before the user has accepted its certificate", async () => {
-    await expect(script("one-vm", { defaults: false })).rejects.toThrow(
-      "Fix: add --proxmox-insecure",
-    );
-    expect(world().requests.map(({ authorization }) => authorization)).toEqual([""]);
+  it.each([
+    [undefined, "Fix: add --proxmox-fingerprint <sha256>"],
+    ["AB:CD", "its certificate is not confirmed"],
+  ])(
+    "gets no token with --defaults and the fingerprint %s",
+    async (proxmoxFingerprint, message) => {
+      await expect(script("one-vm", { proxmoxFingerprint })).rejects.toThrow(message);
+      expect(world().requests.map(({ authorization }) => authorization)).toEqual([""]);
+    },
+  );
+
+  it("is verified by its root, which it does not serve, unless an option accepts any certificate", async () => {
+    const { ca = "", insecure } = (await script("one-vm")).settings.sites.home.proxmox;
+    expect([new X509Certificate(ca).subject, insecure]).toEqual([
+      expect.stringContaining("CN=Proxmox Virtual Environment"),
+      false,
+    ]);
+    const { sections } = await script("one-vm", {
+      proxmoxFingerprint: undefined,
+      proxmoxInsecure: true,
+    });
+    expect(sections).toMatchObject({ sites: { home: { proxmox: { insecure: true } } } });
+    expect(sections).not.toHaveProperty("sites.home.proxmox.ca");
   });
 
   it("gives no guessed address to a script that has not asked for it", async () => {
-    await expect(script("one-vm", { defaults: false, proxmoxInsecure: true })).rejects.toThrow(
+    await expect(script("one-vm", { defaults: false })).rejects.toThrow(
       "Fix: add --addresses <list>, or --defaults for 127.20.1.240",
     );
   });

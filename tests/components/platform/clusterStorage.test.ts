@@ -6,6 +6,7 @@ import { datastoreChangeError } from "../../../components/platform/fixedDatastor
 import type { hcloudCsiValues } from "../../../components/platform/hcloudCsiValues";
 import type { proxmoxCsiValues } from "../../../components/platform/proxmoxCsiValues";
 import { proxmoxCsiAccount } from "../../../components/platform/proxmoxCsiAccount";
+import { privateRoot } from "../../support/privateRoot";
 import { record, type Recorded, type Simulation } from "../../support/record";
 import { prodNodes, settings } from "../../support/settings";
 import { Earlier, named, releases } from "./recordings";
@@ -294,6 +295,28 @@ describe("the Proxmox user of the CSI driver", () => {
         },
       ],
     });
+  });
+
+  it("lets the driver verify Proxmox with the root, and restarts it for another one", async () => {
+    const [ca, other] = [await privateRoot(), await privateRoot()];
+    const withRoot = (root: string) =>
+      build(
+        hcloudToken,
+        tokenSecret,
+        settings({ sites: { home: { proxmox: { insecure: false, ca: root } } } }),
+      );
+    const recording = await withRoot(ca);
+    expect(driverConfig(recording)).toMatchObject({ clusters: [{ insecure: false }] });
+    expect(unwrapped(named(recording, "storage-proxmox", secretType))).toMatchObject({
+      "ca.pem": ca,
+    });
+    const values = valuesOf(recording, "storage-proxmox");
+    const secret = { secretName: "proxmox-csi-config", items: [{ key: "ca.pem", path: "ca.pem" }] };
+    expect(values).toMatchObject({
+      extraVolumes: [{ name: "proxmox-root", secret }],
+      extraVolumeMounts: [{ name: "proxmox-root", mountPath: "/etc/pki/tls/certs" }],
+    });
+    expect(valuesOf(await withRoot(other), "storage-proxmox")).not.toEqual(values);
   });
 
   it("has a configuration that is marked as secret", async () => {

@@ -1,0 +1,34 @@
+import { textOrEmpty, valueAt } from "../../../config/base/values";
+import { withFilesBeside } from "../../../config/file/filesBeside";
+import { readParsedStack } from "../../../config/file/stackFile";
+import {
+  insecureVariables,
+  rootsFile,
+  writeRoots,
+} from "../../../config/model/network/providerTrust";
+import { features } from "../../../features";
+import type { StackContext } from "../context";
+
+type Place = Pick<StackContext, "directory" | "stack">;
+
+/** A restore edits the stack file, so it is read for each run. Empty without a root. */
+function rootIn({ directory, stack }: Place): string {
+  try {
+    const { sites } = readParsedStack(directory, stack, features).sections;
+    const { sections } = withFilesBeside(directory, { sites });
+    return textOrEmpty(valueAt(sections, "sites", "home", "proxmox", "ca"));
+  } catch {
+    // The engine reports the faults of the stack file.
+    return "";
+  }
+}
+
+/** The environment in which the provider verifies Proxmox VE as the stack file states. */
+export function withProxmoxRoot(place: Place, env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  const ca = rootIn(place);
+  return {
+    ...env,
+    ...Object.fromEntries(insecureVariables.map((name) => [name, undefined])),
+    ...(ca && { SSL_CERT_FILE: writeRoots(rootsFile(place.directory, place.stack), ca, env) }),
+  };
+}
