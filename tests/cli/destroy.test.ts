@@ -50,7 +50,7 @@ import { closeFakes, FakeCluster, fakeProject, fakeStackFile } from "../support/
 import { pulumiProgram, stateText } from "../support/fakePulumi";
 import { recordedReleases } from "../support/recordedState";
 import { fakeContext, hetznerAt, runHybrid } from "../support/runHybrid";
-import { settingsInput } from "../support/settings";
+import { settingsInput, settings as validSettings } from "../support/settings";
 import { tokens, useWorld } from "./init/vendors";
 
 /* `make drill NAME=destroy` runs the command on the real engine. */
@@ -95,7 +95,7 @@ describe.each(recordedReleases)("the state of %s", (commit) => {
   });
 
   it("has the providers with which the vendors are asked", async () => {
-    const { vps, home } = accountsOf(fakeContext(), resources);
+    const { vps, home } = accountsOf(fakeContext({ settings: validSettings() }), resources);
     const providerOf = (type: string) => resources.find((one) => one.type === type)?.provider;
     expect([vps?.provider, home?.provider]).toEqual(
       [resourceType.server, resourceType.homeVm].map(providerOf),

@@ -86,7 +86,7 @@ it("leads through the hybrid shape on a terminal, with a wrong token, a missing 
     await first.press(prompt);
   await first.type("Address of the Proxmox host", proxmox);
   await first.see(world().proxmoxFingerprint);
-  await first.press("the same fingerprint", keys.up + keys.enter);
+  await first.press("Does the host print", keys.up + keys.enter);
   await first.see("pveum user token add hybrid@pve pulumi --privsep 0");
   await first.type("Proxmox API token", tokens.proxmox);
   await first.see('Fix: pveum role modify hybrid --append 1 --privs "SDN.Use"');

@@ -66,6 +66,11 @@ describe("hybrid restore", () => {
     expect(code).toBe(2);
   });
 
+  it("looks at the certificate of Proxmox for --proxmox-fingerprint, also without --lost", async () => {
+    const { code, stderr } = await restore("--proxmox-fingerprint AB:CD");
+    expect([code, stderr]).toEqual([1, expect.stringContaining("127.0.0.1:1 does not respond")]);
+  });
+
   it("takes a silent vendor for no loss, and changes nothing", async () => {
     const { code, stdout, output } = await restore();
     expect(output).toContain("No loss is confirmed");
