@@ -162,7 +162,7 @@ it("warns a stack without a state, and restores the backup that is ahead, whatev
   await laptop.hybrid("state backup");
   const empty = await machine('{"version": 3, "deployment": {}}');
   expect(await empty.compare()).toContain("has no state, but backups of one");
-  await empty.hybrid("state restore");
+  await empty.hybrid("state restore --allow-unauthenticated");
   expect(empty.state).toBe(laptop.state);
 });
 
@@ -189,7 +189,7 @@ it("is current in a backend that lists the import of the generation as an update
 it("saves a state before it overwrites it", async () => {
   await (await machine(deployed(first, inYear(2021), "new"))).hybrid("state backup");
   const old = await machine(first);
-  const { stdout } = await old.hybrid("state restore --replace");
+  const { stdout } = await old.hybrid("state restore --replace --allow-unauthenticated");
   const [, folder = ""] = /saved in (.*)/.exec(stdout) ?? [];
   expect(readFileSync(path.join(old.directory, folder, "state.json"), "utf8")).toBe(first);
   expect(await old.compare()).toBe("");
@@ -199,7 +199,7 @@ it("restores a state without an error while a finding stands", async () => {
   await (await machine(deployed(first, inYear(2021), "new"))).hybrid("state backup");
   const old = await machine(first);
   old.hasFinding = true;
-  const { code, stdout } = await old.hybrid("state restore --replace");
+  const { code, stdout } = await old.hybrid("state restore --replace --allow-unauthenticated");
   expect([code, stdout]).toEqual([0, expect.stringContaining("the preview has no changes")]);
 });
 

@@ -310,13 +310,13 @@ describe("the Proxmox user of the CSI driver", () => {
     expect(unwrapped(named(recording, "storage-proxmox", secretType))).toMatchObject({
       "ca.pem": ca,
     });
-    const values = valuesOf(recording, "storage-proxmox");
+    const values = valuesOf(recording, "proxmox-csi-plugin");
     const secret = { secretName: "proxmox-csi-config", items: [{ key: "ca.pem", path: "ca.pem" }] };
     expect(values).toMatchObject({
       extraVolumes: [{ name: "proxmox-root", secret }],
       extraVolumeMounts: [{ name: "proxmox-root", mountPath: "/etc/pki/tls/certs" }],
     });
-    expect(valuesOf(await withRoot(other), "storage-proxmox")).not.toEqual(values);
+    expect(valuesOf(await withRoot(other), "proxmox-csi-plugin")).not.toEqual(values);
   });
 
   it("has a configuration that is marked as secret", async () => {
