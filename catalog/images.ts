@@ -25,9 +25,15 @@ export const images = {
 } as const;
 
 export const vaultImages = {
-  // OpenBao 2.7 needs plugins to unseal with awskms, gcpckms and azurekeyvault. The pods do not have them.
-  openbao: { registry: "quay.io", repository: "openbao/openbao", tag: "2.6.6" },
+  openbao: { registry: "quay.io", repository: "openbao/openbao", tag: "2.7.4" },
   vault: { registry: "docker.io", repository: "hashicorp/vault", tag: "2.2.2" },
+} as const;
+
+/** OpenBao's plugins by their seal. Each is the release `<name>-<version>` of openbao/openbao-plugins. */
+export const sealPlugins = {
+  awskms: { name: "kms-aws", version: "v0.1.1" },
+  gcpckms: { name: "kms-gcp", version: "v0.1.1" },
+  azurekeyvault: { name: "kms-azure", version: "v0.1.1" },
 } as const;
 
 /** Image tags in the values of charts. */

@@ -57,10 +57,7 @@ export const openbao = {
   ...shared,
   name: "openbao",
   source: "0.29.2, openbao.github.io/openbao-helm",
-  nextVersion: {
-    needs:
-      "A snapshot, because the data cannot be downgraded. OpenBao 2.7 needs plugins for cloud seals.",
-  },
+  nextVersion: { needs: "A snapshot, because the data cannot be downgraded." },
   release: "openbao",
   chart: "openbao",
   repository: "https://openbao.github.io/openbao-helm",

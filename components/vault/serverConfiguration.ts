@@ -3,6 +3,7 @@ import { type Flavor, flavors, vaultUrls } from "./flavors";
 import { type HclBlock, hcl } from "./hcl";
 import { apiPort, clusterPort } from "./names";
 import { sealOf } from "./seal";
+import { pluginBlocks, pluginDirectory } from "./sealPlugins";
 
 /** Mount paths in a Vault pod: the server certificate, and the files of the Secret `startSecret`. */
 export const directories = { tls: "/etc/vault-tls", seal: "/etc/vault-seal" } as const;
@@ -48,11 +49,13 @@ const auditDevice: HclBlock = {
  */
 export function vaultConfiguration(settings: Settings["vault"]): string {
   const flavor = flavors[settings.flavor];
+  const plugins = pluginBlocks(settings);
   return hcl({
     attributes: {
       ui: true,
       // Vault requires the setting with Raft. OpenBao has removed it. Talos has no swap.
       ...(flavor.name === "vault" && { disable_mlock: true }),
+      ...(plugins.length > 0 && { plugin_directory: pluginDirectory(settings) }),
     },
     blocks: [
       {
@@ -74,6 +77,7 @@ export function vaultConfiguration(settings: Settings["vault"]): string {
         },
       },
       storageBlock(settings.storage, flavor),
+      ...plugins,
       ...sealOf(settings, directories.seal).blocks,
       // OpenBao accepts audit devices only in this file, Vault only through its API.
       ...(flavor.name === "openbao" ? [auditDevice] : []),

@@ -10,6 +10,7 @@ import { type Flavor, flavors } from "./flavors";
 import { apiPort } from "./names";
 import { replicationContainer } from "./replication";
 import { sealOf } from "./seal";
+import { pluginInstallers } from "./sealPlugins";
 import { directories, vaultConfiguration } from "./serverConfiguration";
 
 /** Secret with the keys and passwords that a Vault server needs at its start. */
@@ -65,6 +66,7 @@ export function vaultValues(settings: VaultSettings) {
   const isOpenBao = flavor.name === "openbao";
   const replicates = storage.backend === "raft" && quorum.length > 1;
   const sidecar = replicates ? containers.vaultReplication : size(0, 0, 0);
+  const installers = pluginInstallers(vault);
   return {
     global: { tlsDisable: false },
     // External Secrets delivers the secrets. The injector's webhook would intercept the creation of every
@@ -94,6 +96,7 @@ export function vaultValues(settings: VaultSettings) {
       resources: resourcesOf(
         size(100 - sidecar.requestMillicores, memoryMiB - sidecar.requestMiB, memoryMiB),
       ),
+      ...(installers.length > 0 && { extraInitContainers: installers }),
       ...(replicates && {
         extraContainers: [replicationContainer(flavor)],
         annotations: { "kubectl.kubernetes.io/default-container": flavor.name },

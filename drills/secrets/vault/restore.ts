@@ -4,9 +4,10 @@ import { accounts } from "../../../components/vault/names";
 import { sourceFile } from "../../../components/uploads/bucketUpload";
 import { saveScript } from "../../../components/vault/snapshots";
 import { textAt } from "../../../config/base/json";
+import { isOlder, minorOf } from "../../../config/base/versions";
 import { vaultPodLost, vaultRestore } from "../../harness/runbooks/services";
 import { at, flavor, runStep } from "../../grounds/daemons/vault/configuration";
-import type { VaultServer } from "../../grounds/daemons/vault/server";
+import { VaultClient, type VaultServer } from "../../grounds/daemons/vault/server";
 import {
   failureTolerance,
   healthy,
@@ -76,6 +77,45 @@ export const restoring: VaultDrill = {
     active.start();
     await stage.initialize();
     await healthy(context);
+  },
+};
+
+export const updating: VaultDrill = {
+  name: "update",
+  description:
+    "the pinned version opens the Raft data of the former one, a server at a time, and restores its snapshot",
+  run: async (context) => {
+    const { stage } = context;
+    const versionOf = async ({ url }: VaultServer): Promise<string> =>
+      textAt((await new VaultClient(url).request("GET", "sys/seal-status")).body, "version");
+    for (const server of stage.servers) server.program = "former-bao";
+    await stage.startOver();
+    await stage.initialize();
+    const { active, standbys } = await healthy(context);
+    const former = await versionOf(active);
+    const snapshot = await takeSnapshot(context);
+
+    // The order of the rollout.
+    for (const server of [...standbys, active]) {
+      await server.stop("SIGTERM");
+      server.program = flavor.binary;
+      server.start();
+      await healthy(context);
+      context.check(`the secret after ${server.pod}`, await valueIn(context), "before");
+    }
+    const pinned = await versionOf(active);
+    context.measure("versions", `${former}, then ${pinned}`);
+    context.check("the former version is older", isOlder(former, minorOf(pinned)), true);
+    await stage.initialize();
+
+    await stage.startOver();
+    await stage.initialize();
+    await healthy(context);
+    context.check("the new Vault is empty", await valueIn(context), "");
+    await restore(context, snapshot);
+    await restart(stage.servers);
+    await healthy(context);
+    await stage.initialize();
   },
 };
 

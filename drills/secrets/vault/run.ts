@@ -12,7 +12,7 @@ import { failures, sealed } from "./failures";
 import { logins, loginJob } from "./logins";
 import { external, secretFiles } from "./namespaces";
 import { manualUnseal, procedures } from "./procedures";
-import { olderKey, rejectedServer, restoring } from "./restore";
+import { olderKey, rejectedServer, restoring, updating } from "./restore";
 import { VaultStage } from "../../grounds/daemons/vault/stage";
 
 /** Runs all scenarios with the servers of a flavor. @param file that of the drill's program */
@@ -27,7 +27,7 @@ export function runVaultDrill(file: string, flavor: Flavor): void {
     ...failures,
     ...procedures,
     restoring,
-    ...(flavor.name === "openbao" ? [rejectedServer, olderKey] : []),
+    ...(flavor.name === "openbao" ? [updating, rejectedServer, olderKey] : []),
     // These change the seal.
     sealed,
     manualUnseal,

@@ -1,5 +1,5 @@
 /*
- * Documented configuration keys of OpenBao 2.6 (https://openbao.org/docs/configuration/) and Vault
+ * Documented configuration keys of OpenBao 2.7 (https://openbao.org/docs/configuration/) and Vault
  * (https://developer.hashicorp.com/vault/docs/configuration) for the stanzas that the program renders.
  * Both servers silently ignore unknown keys in the storage and seal stanzas.
  */
@@ -117,6 +117,8 @@ const telemetry: Stanza = {
   ],
 };
 
+const plugin: Stanza = { keys: ["image", "command", "version", "args", "env", "sha256sum"] };
+
 const sharedStanzas = {
   "listener tcp": listener,
   "storage raft": raft,
@@ -131,8 +133,11 @@ export const documentedStanzas: Readonly<
   Record<"openbao" | "vault", Readonly<Record<string, Stanza>>>
 > = {
   openbao: {
-    "": { keys: ["ui", "api_addr", "cluster_addr", "log_level", "default_lease_ttl"] },
+    "": { keys: ["ui", "api_addr", "cluster_addr", "log_level", "default_lease_ttl", "plugin_directory"] },
     ...sharedStanzas,
+    "plugin kms awskms": plugin,
+    "plugin kms gcpckms": plugin,
+    "plugin kms azurekeyvault": plugin,
     "seal static": {
       keys: ["current_key_id", "current_key", "previous_key_id", "previous_key", "disabled"],
     },

@@ -47,6 +47,8 @@ export class VaultServer {
   public readonly pod: string;
   public readonly url: string;
   public readonly data: string;
+  /** The program of its next start. */
+  public program: string = flavor.binary;
   private daemon: Daemon | undefined;
 
   public constructor(public readonly host: Host) {
@@ -62,7 +64,7 @@ export class VaultServer {
   }
 
   public start(): void {
-    const command = [programOf(flavor.binary), "server", `-config=${at(this.pod, "server.hcl")}`];
+    const command = [programOf(this.program), "server", `-config=${at(this.pod, "server.hcl")}`];
     const daemon = Daemon.start(this.host, command, at(this.pod, "server.log"), {
       // As the chart sets them.
       VAULT_CACERT: at("tls", "ca.crt"),
