@@ -37,6 +37,13 @@ export const bazarr: ReadyMade = {
     "docker.io/linuxserver/bazarr",
     "ghcr.io/hotio/bazarr",
   ],
+  lowestSafe: [
+    {
+      versions: ["1.6.3"],
+      advisory: "CVE-2026-130156",
+      impact: "whoever reaches its API can read and write its files",
+    },
+  ],
   login: "proxy",
   // In 1.5, its own login does not cover all routes.
   openToStrangers: "download its log",
@@ -50,7 +57,7 @@ export const bazarr: ReadyMade = {
   settings: (facts) => {
     const managers = mediaSiblings(facts, "radarr", "sonarr");
     return {
-      image: "ghcr.io/home-operations/bazarr:1.6.0",
+      image: "ghcr.io/home-operations/bazarr:1.6.3",
       site: "home",
       port: 6767,
       secrets: { ADMIN_PASSWORD: { generate: 24 } },

@@ -10,7 +10,7 @@ import { searxngUrl } from "./searxng";
 const browser = {
   name: "browser",
   image:
-    "ghcr.io/firecrawl/playwright-service:latest@sha256:df1a393ce8bfc3801570a826a9b0dcc400ae48789adb4a0ad9d6cbf0229b059b",
+    "ghcr.io/firecrawl/playwright-service:latest@sha256:227ce3d8059173925a5a0697c63a1e947662cca934a609151651f578774edd5d",
   env: { PORT: "3000", MAX_CONCURRENT_PAGES: "4", HOME: "/tmp" },
   port: 3000,
   sidecar: true,
@@ -21,7 +21,7 @@ const browser = {
 const queue = {
   name: "queue",
   image:
-    "ghcr.io/firecrawl/nuq-postgres:latest@sha256:9b638af78d99873bc0ba2b57c9cbcd01df6ce96efeaa72d36cfbe0f76521e8fc",
+    "ghcr.io/firecrawl/nuq-postgres:latest@sha256:5a0be88215431b8dd57ae5d701ee191521cd1ac8e882a65558ae95c4587c57cb",
   // The user does not own the image's directory on every runtime, and initdb changes its mode.
   env: { POSTGRES_PASSWORD: "$(QUEUE_PASSWORD)", PGDATA: "/tmp/queue" },
   user: 999,
@@ -46,6 +46,13 @@ export const firecrawl: ReadyMade = {
   title: "Firecrawl",
   purpose: "API that turns web pages into Markdown",
   repositories: ["ghcr.io/firecrawl/firecrawl"],
+  lowestSafe: [
+    {
+      versions: ["2.11.586"],
+      advisory: "CVE-2026-116066",
+      impact: "a crawled site can make its browser read internal addresses",
+    },
+  ],
   pinnedTogether: [queue.name, browser.name],
   openToStrangers: "fetch any page from your address",
   staysAwake: () => "its workers crawl after a request has ended",
@@ -53,7 +60,7 @@ export const firecrawl: ReadyMade = {
   settings(facts) {
     const search = searxngUrl(facts);
     return {
-      image: "ghcr.io/firecrawl/firecrawl:2.11.408",
+      image: "ghcr.io/firecrawl/firecrawl:2.11.864",
       site: "home",
       port: 3002,
       command: ["node", "dist/src/harness.js", "--start-docker"],

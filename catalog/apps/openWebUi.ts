@@ -46,7 +46,14 @@ export const openWebUi: ReadyMade = {
   title: "Open WebUI",
   purpose: "chat with language models",
   repositories: ["ghcr.io/open-webui/open-webui", "docker.io/openwebui/open-webui"],
-  tested: "a chat answer, PostgreSQL, login",
+  lowestSafe: [
+    {
+      versions: ["0.13.5"],
+      advisory: "see its release notes",
+      impact: "it has vulnerabilities whose details are not published",
+    },
+  ],
+  tested: "0.12.4: a chat answer, PostgreSQL, login",
   database: { extensions: ["vector"] },
   peakConnections: (env) => ("DATABASE_POOL_SIZE" in env ? NaN : 45),
   isDatabaseOptional: true,
@@ -77,7 +84,7 @@ export const openWebUi: ReadyMade = {
     const { database, login, hostname, variables } = facts;
     const models = clusterModels(facts, "OPENAI_API_BASE_URL", "OPENAI_API_KEY");
     return {
-      image: "ghcr.io/open-webui/open-webui:v0.12.4",
+      image: "ghcr.io/open-webui/open-webui:v0.13.5",
       site: "home",
       port: 8080,
       env: {

@@ -55,6 +55,13 @@ export const seerr: ReadyMade = {
     "docker.io/sctx/overseerr",
     "lscr.io/linuxserver/overseerr",
   ],
+  lowestSafe: [
+    {
+      versions: ["3.5.2"],
+      advisory: "CVE-2026-130874",
+      impact: "anyone who reaches it can fill its volume",
+    },
+  ],
   firstLogin: {
     user: "admin",
     secret: "JELLYFIN_PASSWORD",
@@ -82,7 +89,7 @@ export const seerr: ReadyMade = {
       ? undefined
       : siblingOf(facts, "jellyfin")?.name;
     return {
-      image: "ghcr.io/seerr-team/seerr:v3.4.1",
+      image: "ghcr.io/seerr-team/seerr:v3.5.2",
       site: "home",
       port: 5055,
       env: {

@@ -8,6 +8,13 @@ export const syncthing: ReadyMade = {
   title: "Syncthing",
   purpose: "file synchronization",
   repositories: ["docker.io/syncthing/syncthing", "lscr.io/linuxserver/syncthing"],
+  lowestSafe: [
+    {
+      versions: ["2.2.0"],
+      advisory: "CVE-2026-147690",
+      impact: "an accepted device can read remnants of other folders",
+    },
+  ],
   tested: "2.0.15: a file synced between two instances",
   login: "proxy",
   firstLogin: { user: "admin", secret: "ADMIN_PASSWORD" },
@@ -17,7 +24,7 @@ export const syncthing: ReadyMade = {
     data: "STHOMEDIR",
   }),
   settings: ({ hostname, hasLanAddress = false }) => ({
-    image: "docker.io/syncthing/syncthing:2.1.7",
+    image: "docker.io/syncthing/syncthing:2.2.0",
     site: "home",
     port: 8384,
     // Devices authenticate each other by their keys. Without these ports, they connect through public relays.

@@ -30,7 +30,8 @@ const image: Image = {
   python: "3.12",
   pypi: [
     `without=${unused.join(",")}`,
-    `open-webui==${versionOf("open-webui")}`,
+    // A mirror of PyPI can lack the newest releases.
+    `open-webui<=${versionOf("open-webui")}`,
     "--no-compile",
     "typer",
     "pgvector==0.4.2",

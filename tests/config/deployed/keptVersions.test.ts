@@ -209,6 +209,16 @@ it.each([
   expect(holeOf(readyMadeEntries.litellm, release(version))?.fixedIn.tag).toBe(fix);
 });
 
+it.each([
+  ["bazarr", "1.6.0", "CVE-2026-130156"],
+  ["firecrawl", "2.11.408", "CVE-2026-116066"],
+  ["open-webui", "0.12.4", "release notes"],
+  ["seerr", "3.4.1", "CVE-2026-130874"],
+  ["syncthing", "2.1.7", "CVE-2026-147690"],
+] as const)("knows that %s %s is vulnerable", (use, version, advisory) => {
+  expect(holeOf(readyMadeEntries[use], release(version))?.text).toContain(advisory);
+});
+
 describe.each(Object.entries<ReadyMade>(readyMadeEntries))("the pin of %s", (use, entry) => {
   const { lowestSafe = [], requiredStops } = entry;
   const pinned = releaseIn(entry, appOf({ use }).image);
