@@ -34,7 +34,7 @@ const component = (
 
 export const certManager = {
   name: "cert-manager",
-  source: "v1.21.3, quay.io/jetstack/charts",
+  source: "v1.21.4, quay.io/jetstack/charts",
   nextVersion: {
     oneMinorAtATime: true,
     needs: "Values without removed keys: the chart's schema rejects them.",
@@ -42,7 +42,7 @@ export const certManager = {
   release: "cert-manager",
   namespace: "cert-manager",
   chart: "oci://quay.io/jetstack/charts/cert-manager",
-  version: "v1.21.3",
+  version: "v1.21.4",
   timeoutSeconds: 600,
   // The release contains the CRDs.
   atomic: false,

@@ -3,7 +3,7 @@ import { type InstalledChart, size, vpsWorkload } from "./chart";
 /** Copies secrets from Vault to Kubernetes Secrets. */
 export const externalSecrets = {
   name: "external-secrets",
-  source: "2.9.0, ghcr.io/external-secrets/charts",
+  source: "3.0.0, github.com/external-secrets/external-secrets",
   nextVersion: {
     oneMinorAtATime: true,
     needs: "Stores, secrets and generators in API versions that it still serves.",
@@ -11,7 +11,7 @@ export const externalSecrets = {
   release: "external-secrets",
   namespace: "external-secrets",
   chart: "oci://ghcr.io/external-secrets/charts/external-secrets",
-  version: "2.9.0",
+  version: "3.0.0",
   timeoutSeconds: 600,
   // The release contains the CRDs.
   atomic: false,

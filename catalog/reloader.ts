@@ -3,12 +3,12 @@ import { type InstalledChart, size, vpsWorkload } from "./chart";
 /** Restarts pods after a change of their Secrets or ConfigMaps. */
 export const reloader = {
   name: "reloader",
-  source: "2.2.17, github.com/stakater/Reloader",
+  source: "2.2.21, github.com/stakater/Reloader",
   nextVersion: { needs: "Its `appVersion` in tools/go/reloader/go.mod, and the drill `reloader`." },
   release: "reloader",
   namespace: "kube-system",
   chart: "oci://ghcr.io/stakater/charts/reloader",
-  version: "2.2.17",
+  version: "2.2.21",
   timeoutSeconds: 600,
   atomic: true,
   images: ["image"],

@@ -48,7 +48,7 @@ export const pluginBlocks = (settings: PluginSettings): readonly HclBlock[] =>
 
 /** The init containers that install the plugins. */
 export const pluginInstallers = (settings: PluginSettings) =>
-  pluginsOf(settings).map(({ name, version, file }) => {
+  pluginsOf(settings).map(({ name, file }) => {
     const program = `openbao-plugin-${name}_linux_amd64_v1`;
     return {
       name,

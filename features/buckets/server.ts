@@ -8,8 +8,8 @@ import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { type BucketRequest, mostBuckets, namespace, serverName, serverPods } from "./requests";
 import { claimOf, type Volume } from "./volumes";
 
-/** Older versions let a client read the buckets of others. `tools/go/seaweedfs` has the source for the drill. */
-export const image = "docker.io/chrislusf/seaweedfs:4.53";
+/** Older versions let a client read the buckets of others. `tools/go/seaweedfs` has the source of 4.53 for the drill. */
+export const image = "docker.io/chrislusf/seaweedfs:4.60";
 
 /** The Secret with `identities.json`, `iam.json` and `signing-key`. */
 export const configSecret = "seaweedfs-config";

@@ -18,7 +18,7 @@ import {
 import { type GitlabCi, jobsNamespace, runnerNamespace } from "./schema";
 
 /** It should have the minor version of GitLab. It selects the helper image of its own version. */
-export const runnerImage = "docker.io/gitlab/gitlab-runner:v19.5.3";
+export const runnerImage = "docker.io/gitlab/gitlab-runner:v19.5.6";
 
 /** The Secret with the token, in the namespaces of the runner and of GitLab. */
 export const tokenSecret = { name: "gitlab-runner", key: "token" } as const;

@@ -8,7 +8,7 @@ $(BIN)/otelcol: $(wildcard tools/go/collector/*) | go
 	@$(STEP) otelcol "building the OpenTelemetry collector (minutes, once)" "$(AGAIN)" \
 		$(call go_build,tools/go/collector,-tags $(KUBERNETES_SD_TAGS) -ldflags "-s -w" .)
 
-# Prometheus 3.16.0 is the module v0.316.0. The program knows its version only from the linker.
+# Prometheus 3.17.0 is the module v0.317.0. The program knows its version only from the linker.
 PROMETHEUS := github.com/prometheus/prometheus
 PROMETHEUS_VERSION = $(shell sed -n 's|^require $(PROMETHEUS) v0\.\(3\)0\{0,1\}|\1.|p' tools/go/prometheus/go.mod)
 $(BIN)/prometheus: $(wildcard tools/go/prometheus/*) | go

@@ -2,7 +2,7 @@ import { type InstalledChart, size, vpsWorkload } from "../../catalog/chart";
 
 export const images = {
   /** `tools/go/prometheus` has the same version. */
-  prometheus: "quay.io/prometheus/prometheus:v3.16.0",
+  prometheus: "quay.io/prometheus/prometheus:v3.17.0",
   /** These two have the version of `definitions`, and `tools/go/prometheus-operator` has their minor version. */
   operator: "quay.io/prometheus-operator/prometheus-operator:v0.93.1",
   reloader: "quay.io/prometheus-operator/prometheus-config-reloader:v0.93.1",
@@ -16,7 +16,7 @@ export const images = {
   /** `tools/go/collector` has the same version. */
   collector: "docker.io/otel/opentelemetry-collector-k8s:0.165.0",
   loki: "docker.io/grafana/loki:3.7.10",
-  grafana: "docker.io/grafana/grafana:13.2.8",
+  grafana: "docker.io/grafana/grafana:13.2.9",
 } as const;
 
 /** Serves `kubectl top` and autoscalers. */

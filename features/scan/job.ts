@@ -8,10 +8,10 @@ import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { type Scan, severities } from "./schema";
 import { prepareScript, scanScript } from "./scripts";
 
-/** It has no templates. `tools/go/nuclei` has the same version. */
-export const nucleiImage = "docker.io/projectdiscovery/nuclei:v3.10.0";
+/** It has no templates. `tools/go/nuclei` has an older version for the drill. */
+export const nucleiImage = "docker.io/projectdiscovery/nuclei:v3.12.0";
 // renovate: datasource=github-releases depName=projectdiscovery/nuclei-templates
-export const templatesVersion = "v10.4.5";
+export const templatesVersion = "v10.5.7";
 export const templatesHost = "codeload.github.com";
 
 /** The ConfigMap with the host names, and its key. */

@@ -20,7 +20,7 @@ export const scanSchema = z
       .describe("Ids of templates that do not run, for findings that you accept."),
     templates: z
       .string()
-      .regex(/^v\d+\.\d+\.\d+$/, "a release of nuclei-templates such as 'v10.4.5'")
+      .regex(/^v\d+\.\d+\.\d+$/, "a release of nuclei-templates such as 'v10.5.7'")
       .optional()
       .describe("Release of nuclei-templates. Default: the one that this release pins."),
   })

@@ -1,7 +1,7 @@
 import { homeWorkload, type InstalledChart, size } from "../../catalog/chart";
 
-/** The release of Kourier names `v1.37-latest`. */
-export const images = { envoy: "docker.io/envoyproxy/envoy:v1.37.11" } as const;
+/** The release of Kourier names `v1.37-latest`, which gets no security updates. */
+export const images = { envoy: "docker.io/envoyproxy/envoy:v1.39.6" } as const;
 
 /** It installs the Serving and the Eventing of its own version. Neither has a chart. */
 export const knativeOperator = {

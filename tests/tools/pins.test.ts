@@ -9,7 +9,6 @@ import { generatorContract, pluginLibrary } from "../../config/model/nodes/talos
 import { oldestEngine, oldestSafeEngine } from "../../config/base/pulumi/engineVersion";
 import { isOlder, talosctlFor } from "../../config/base/versions";
 import { images as monitoringImages } from "../../features/monitoring/images";
-import { nucleiImage } from "../../features/scan/job";
 import { knativeOperator } from "../../features/serverless/chart";
 import { version as talosPlugin } from "../../sdks/talos/plugin";
 
@@ -109,12 +108,6 @@ describe("a version that is pinned in two places is the same", () => {
     const [, minor = "", patch] = monitoringImages.prometheus.split(":v3")[1]?.split(".") ?? [];
     expect(required("prometheus", "github.com/prometheus/prometheus")).toBe(
       `0.3${minor.padStart(2, "0")}.${patch}`,
-    );
-  });
-
-  it("for the image of Nuclei, and the program of its drill", () => {
-    expect(nucleiImage.split(":v")[1]).toBe(
-      required("nuclei", "github.com/projectdiscovery/nuclei/v3"),
     );
   });
 

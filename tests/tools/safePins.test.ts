@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
+import { charts } from "../../catalog";
 import { defaultVersions, images, vaultImages } from "../../catalog/images";
 import { nodeAdvisory } from "../../cli/base/tools/nodeAdvisory";
 import { toolOf } from "../../cli/base/tools/recipes";
@@ -7,25 +8,33 @@ import { completeWord } from "../../cli/commands/completion/definition";
 import { type JsonObject, textAt } from "../../config/base/json";
 import { packageDirectory } from "../../config/base/root";
 import { isOlder, tagOf } from "../../config/base/versions";
+import { image as seaweedFs } from "../../features/buckets/server";
 import { runnerImage } from "../../features/gitlabCi/runner";
 import { imageTag as harbor } from "../../features/harbor/chart";
 import { image as authentik } from "../../features/login/authentik/chart";
 import { images as monitoring } from "../../features/monitoring/images";
+import { nucleiImage } from "../../features/scan/job";
 import { images as serverless } from "../../features/serverless/chart";
 
 it.each([
   ["Authentik", "2026.8.7", "CVE-2026-160086", authentik.tag],
+  ["cert-manager", "1.21.4", "advisories of its libraries", charts.certManager.version],
   ["CoreDNS", "1.14.7", "CVE-2026-82399", tagOf(images.coreDns)],
-  ["Envoy", "1.37.6", "CVE-2026-73550", tagOf(serverless.envoy)],
-  ["GitLab Runner", "19.5.1", "CVE-2026-111943", tagOf(runnerImage)],
+  ["Envoy", "1.39.6", "the end of support of 1.37", tagOf(serverless.envoy)],
+  ["External Secrets", "3.0.0", "GHSA-p676-6hwh-f7r5", charts.externalSecrets.version],
+  ["GitLab Runner", "19.5.5", "paths of caches outside their directory", tagOf(runnerImage)],
   ["Grafana", "13.2.8", "CVE-2026-111006", tagOf(monitoring.grafana)],
   ["Harbor", "2.15.3", "GHSA-qj39-pjf2-wmrc", harbor],
   ["Helm", "3.22.2", "the loading of external schemas", toolOf("helm").version],
   ["MariaDB", "11.8.9", "CVE-2026-61081", defaultVersions.mariaDb],
+  ["Nuclei", "3.12.0", "CVE-2026-92718 and its leaked signing key", tagOf(nucleiImage)],
   ["Ollama", "0.35.0", "CVE-2026-103663", tagOf(images.modelServer)],
-  ["OpenBao", "2.6.6", "CVE-2026-147656", vaultImages.openbao.tag],
+  ["OpenBao", "2.7.4", "GHSA-6746-jjxj-w8mv", vaultImages.openbao.tag],
   ["PowerDNS", "5.0.8", "CVE-2026-73206", defaultVersions.powerDns],
+  ["Prometheus", "3.17.0", "CVE-2026-111943", tagOf(monitoring.prometheus)],
   ["rclone", "1.76.0", "GHSA-hwj7-wp9g-wrv9", tagOf(images.rclone)],
+  ["Reloader's chart", "2.2.21", "CVE-2026-78661", charts.reloader.version],
+  ["SeaweedFS", "4.60", "CVE-2026-158712 and CVE-2026-158713", tagOf(seaweedFs)],
   ["Valkey", "9.1.5", "CVE-2026-125940", tagOf(images.valkey)],
   ["Vault", "2.2.2", "CVE-2026-92735", vaultImages.vault.tag],
 ])("pins %s at %s or newer, which fixes %s", (_name, lowest, _advisory, pinned) => {

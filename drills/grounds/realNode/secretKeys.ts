@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
 
-/* The names that External Secrets 2.9 gives to the keys of a whole entry. */
+/* The names that External Secrets gives to the keys of a whole entry. */
 
 /** The only form of a template that this model evaluates. */
 const hashing =

@@ -130,7 +130,6 @@ const clean: Drill<RealNodeStage> = {
     const log = await expectScan(context, sites, []);
     const version = /Current nuclei version: (\S+)/.exec(log)?.[1];
     context.measure("program", `Nuclei ${version}, built from its Go module`);
-    context.check("its release is the pinned one", version, nucleiImage.split(":")[1]);
     const paths = ["/", `/${exposedFile.id}`, `/${redirected.id}`];
     context.check(
       "the requests",

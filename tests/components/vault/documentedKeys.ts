@@ -133,7 +133,16 @@ export const documentedStanzas: Readonly<
   Record<"openbao" | "vault", Readonly<Record<string, Stanza>>>
 > = {
   openbao: {
-    "": { keys: ["ui", "api_addr", "cluster_addr", "log_level", "default_lease_ttl", "plugin_directory"] },
+    "": {
+      keys: [
+        "ui",
+        "api_addr",
+        "cluster_addr",
+        "log_level",
+        "default_lease_ttl",
+        "plugin_directory",
+      ],
+    },
     ...sharedStanzas,
     "plugin kms awskms": plugin,
     "plugin kms gcpckms": plugin,

@@ -9,7 +9,13 @@ import { settings } from "../../support/settings";
 import type { VaultInput } from "./recordedVault";
 
 const aws = { by: "awskms", region: "eu-central-1", kmsKeyId: "alias/hybrid" } as const;
-const gcp = { by: "gcpckms", project: "p", region: "global", keyRing: "r", cryptoKey: "k" } as const;
+const gcp = {
+  by: "gcpckms",
+  project: "p",
+  region: "global",
+  keyRing: "r",
+  cryptoKey: "k",
+} as const;
 
 const installersOf = (vault: VaultInput) =>
   vaultValues(settings({ vault })).server.extraInitContainers ?? [];
@@ -39,7 +45,9 @@ it("installs no partial download, and downloads an installed plugin only once", 
   const directory = mkdtempSync(path.join(tmpdir(), "seal-plugin-"));
   const at = (name: string): string => path.join(directory, name);
   try {
-    const [{ command, args }] = installersOf({ unseal: aws }) as [ReturnType<typeof installersOf>[0]];
+    const [{ command, args }] = installersOf({ unseal: aws }) as [
+      ReturnType<typeof installersOf>[0],
+    ];
     const [url = "", program = ""] = args;
     // As in the release, the program is not executable.
     writeFileSync(at(program), "#!/bin/sh\necho plugin\n");
