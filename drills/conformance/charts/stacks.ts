@@ -25,7 +25,7 @@ const everything: JsonObject = {
   "hybrid:cluster": { etcd: { snapshots: { ...bucket, recipients } } },
   "hybrid:dns": {
     backup: bucket,
-    provider: { name: "cloudflare", zones: ["example.net"], zoneIds: ["a".repeat(32)] },
+    provider: { name: "cloudflare", zones: ["example.com"], zoneIds: ["a".repeat(32)] },
   },
   "hybrid:vault": { snapshots: bucket, csi: true },
   "hybrid:appBackups": bucket,
@@ -38,7 +38,7 @@ const everything: JsonObject = {
       ...app,
       name: "blog",
       site: "vps",
-      hostname: "blog.example.net",
+      hostname: "blog.example.com",
       calls: ["gitea"],
       ports: [{ port: 2222, publish: true }],
       secrets: { A: { generate: 16 }, B: { config: "password" }, C: { vault: "c" } },
@@ -55,7 +55,7 @@ const alternatives: JsonObject = {
     oidc: { issuer, clientId: "vault", groups: { admin: ["owners"] } },
   },
   "hybrid:dns": {
-    provider: { name: "rfc2136", zones: ["example.net"], server: "192.0.2.53", keyName: "hybrid" },
+    provider: { name: "rfc2136", zones: ["example.com"], server: "192.0.2.53", keyName: "hybrid" },
   },
   "hybrid:certificates": { acme: { directory: "https://ca.example.org/acme/acme/directory", ca } },
   "hybrid:inference": { gpuStack: "gpu-operator" },
