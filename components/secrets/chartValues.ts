@@ -22,6 +22,8 @@ export function externalSecretsValues(placement: ClusterPlacement = hybridPlacem
     // Each namespace has its own ExternalSecret and PushSecret objects.
     processClusterExternalSecret: false,
     processClusterPushSecret: false,
+    // Whoever writes an ExternalSecret reads all of `services/`. The roles `edit` and `admin` can still read the objects.
+    rbac: { aggregateToEdit: false, aggregateToAdmin: false },
     // The webhook repeats the validation of the CRDs, and blocks every change while it is down.
     webhook: { create: false },
     certController: { create: false },

@@ -12,7 +12,7 @@ import { operatorObject } from "../kubernetes/operatorObject";
  * Names of the ClusterSecretStores: `reader` reads entries, `seeder` creates them with generated values.
  */
 export const secretStoreNames = { reader: "vault", seeder: "vault-seeding" } as const;
-/** Label of namespaces that may use the ClusterSecretStores. */
+/** Label of namespaces that may use the ClusterSecretStore `reader`. */
 export const readsSecretsLabel = { "hybrid.cluster/reads-secrets": "true" } as const;
 
 export const externalSecretsApi = "external-secrets.io/v1";

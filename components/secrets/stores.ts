@@ -45,8 +45,14 @@ export const externalServer = ({ url, mount, roots, login }: ExternalVault, role
   },
 });
 
-const secretStoreSpec = (server: object) => ({
-  conditions: [{ namespaceSelector: { matchLabels: readsSecretsLabel } }],
+/** The namespaces that may use each store. The seeder can overwrite every entry. */
+const users: Readonly<Record<StoreRole, object>> = {
+  reader: { namespaceSelector: { matchLabels: readsSecretsLabel } },
+  seeder: { namespaces: ["inference"] },
+};
+
+const secretStoreSpec = (role: StoreRole, server: object) => ({
+  conditions: [users[role]],
   provider: { vault: { ...server, version: "v2" } },
 });
 
@@ -104,7 +110,10 @@ export function createSecretStores(
         apiVersion: externalSecretsApi,
         kind: "ClusterSecretStore",
         name: objectName,
-        spec: secretStoreSpec(external ? externalServer(external, role) : ownServer(flavor, role)),
+        spec: secretStoreSpec(
+          role,
+          external ? externalServer(external, role) : ownServer(flavor, role),
+        ),
         awaited: hasAutoUnseal ? "condition=Ready" : undefined,
       },
       {

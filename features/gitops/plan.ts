@@ -25,7 +25,8 @@ const skipAwait = { "pulumi.com/skipAwait": "true" } as const;
 const fluxValues = (onCore: { readonly nodeSelector: Readonly<Record<string, string>> }) => ({
   // Deleting the CRDs would delete the Kustomizations of the repository, which would prune their workloads.
   crds: { annotations: { "helm.sh/resource-policy": "keep" } },
-  rbac: { roleRef: { name: guardName } },
+  // With the aggregation, the role `edit` in one namespace could make Flux write to all others.
+  rbac: { roleRef: { name: guardName }, createAggregation: false },
   cli: onCore,
   sourceController: { ...onCore, tag: tags.sourceController },
   kustomizeController: {

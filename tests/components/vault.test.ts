@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { inferenceNamespace } from "../../components/inference/names";
 import { snapshotSummary } from "../../components/vault/snapshots";
 import { holdsCredential } from "../../policies/read/literalCredentials";
 import type { Recorded } from "../support/record";
@@ -369,12 +370,16 @@ describe("ClusterSecretStores", () => {
     ]);
   });
 
-  it("serve only labelled namespaces and verify the certificate of Vault", () => {
+  it("let labelled namespaces read, and only the namespace inference write", () => {
+    expect(ofKind("ClusterSecretStore").map(({ inputs }) => inputs["spec"])).toMatchObject([
+      { conditions: [{ namespaceSelector: { matchLabels: { "hybrid.cluster/reads-secrets": "true" } } }] },
+      { conditions: [{ namespaces: [inferenceNamespace] }] },
+    ]);
+  });
+
+  it("verify the certificate of Vault", () => {
     for (const { inputs } of ofKind("ClusterSecretStore")) {
       expect(inputs["spec"]).toMatchObject({
-        conditions: [
-          { namespaceSelector: { matchLabels: { "hybrid.cluster/reads-secrets": "true" } } },
-        ],
         provider: {
           vault: {
             server: "https://openbao-active.vault.svc:8200",
