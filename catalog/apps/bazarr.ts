@@ -45,6 +45,7 @@ export const bazarr: ReadyMade = {
     },
   ],
   login: "proxy",
+  isForAdministrators: true,
   // In 1.5, its own login does not cover all routes.
   openToStrangers: "download its log",
   firstLogin: {

@@ -74,6 +74,8 @@ export interface EntryFacts extends AppFacts {
   readonly sharedStorage: boolean;
   /** `hybrid:inference.hostname`. */
   readonly inferenceHostname: string | undefined;
+  /** The names in `hybrid:inference.models`. */
+  readonly models?: readonly string[];
   /** Whether the models of `inferenceHostname` accept `{inference: client}`. */
   readonly hasModelKeys: boolean;
   /** `hybrid:sites.home.lanCidr`. */
@@ -165,6 +167,8 @@ export interface ReadyMade {
   hasOwnDatabase?(facts: EntryFacts): boolean;
   /** Its key `login`. It applies with `hybrid:login` and a host name, unless the owner writes `login: false`. */
   readonly login?: "oidc" | "proxy" | Values<unknown>;
+  /** Whoever passes its login has full control, so `login.groups` defaults to the administrators' group. */
+  readonly isForAdministrators?: true;
   /** Only an entry whose settings enforce or name the groups of `oidc` has it. Undefined if they enforce these. */
   groupGap?(facts: EntryFacts, groups: readonly string[], adminGroup: string): GroupGap | undefined;
   /** Variables of features that its program reads without a setting. */

@@ -54,6 +54,7 @@ export const nut: ReadyMade = {
   repositories: ["docker.io/instantlinux/nut-upsd", "docker.io/brandawg93/peanut"],
   tested: "2.8.0: SNMP; without PeaNUT",
   login: "proxy",
+  isForAdministrators: true,
   // In PeaNUT 6.0, its own login does not cover all requests of its pages.
   openToStrangers: "switch off the UPS",
   lanObstacle: besideHostname("sends its cookies only over HTTPS"),

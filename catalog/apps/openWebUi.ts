@@ -1,4 +1,5 @@
 import { besideHostname, type EntryFacts, type ReadyMade, siblingOf, sleeps } from "./entry";
+import { connector } from "./media";
 import { clusterModels, namesOf } from "./modelApi";
 import { searxngUrl } from "./searxng";
 
@@ -37,6 +38,34 @@ function webVariables(facts: EntryFacts): Record<string, string> {
     }),
   };
 }
+
+/**
+ * Only administrators see a model until one of them shares it. A model that has settings keeps them. The script signs
+ * its own token, because the password of the administrator can have changed.
+ */
+const shareModels = `python3 - <<'EOF'
+import os, time, urllib.request
+url = "http://127.0.0.1:" + os.environ.get("PORT", "8080")
+urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url + "/health")
+import jwt, requests, sqlalchemy
+from open_webui.env import DATABASE_URL, WEBUI_SECRET_KEY
+with sqlalchemy.create_engine(DATABASE_URL).connect() as database:
+    admin = database.exec_driver_sql("""SELECT id FROM "user" WHERE role = 'admin' ORDER BY created_at""").scalar()
+    known = database.exec_driver_sql("SELECT id FROM model").scalars().all()
+api = requests.Session()
+api.trust_env = False
+api.headers["Authorization"] = "Bearer " + jwt.encode({"id": admin, "exp": time.time() + 300}, WEBUI_SECRET_KEY)
+everybody = [{"principal_type": "user", "principal_id": "*", "permission": "read"}]
+for model in set(os.environ["SHARED_MODELS"].split()).difference(known):
+    form = {"id": model, "name": model, "meta": {}, "params": {}, "access_grants": everybody}
+    api.post(url + "/api/v1/models/create", json=form, timeout=60).raise_for_status()
+EOF`;
+
+const sharing = (models: readonly string[]) => ({
+  ...connector(shareModels, {}),
+  env: { SHARED_MODELS: models.toSorted().join(" ") },
+  memoryLimitMiB: 256,
+});
 
 /** With a database and a bucket, its directory has only caches. */
 const isStateless = ({ database, variables }: EntryFacts): boolean =>
@@ -113,8 +142,6 @@ export const openWebUi: ReadyMade = {
         USER: "app",
         ...(database && { VECTOR_DB: "pgvector", PGVECTOR_CREATE_EXTENSION: "false" }),
         ...models.env,
-        // Otherwise only administrators see a model, until one of them shares it.
-        ...(models.env && { BYPASS_MODEL_ACCESS_CONTROL: "true" }),
         ...webVariables(facts),
         ...(login && loginVariables),
       },
@@ -125,6 +152,7 @@ export const openWebUi: ReadyMade = {
         ...(siblingOf(facts, "firecrawl") && { FIRECRAWL_API_KEY: { generate: 16 } }),
         ...models.secrets,
       },
+      ...(models.env && facts.models?.length && { containers: [sharing(facts.models)] }),
       calls: namesOf(facts, "searxng", "firecrawl", "litellm", "mcpo"),
       ...(sleeps(facts) && isStateless(facts) ? { scratch: [data] } : { volumes: { [data]: 10 } }),
       ...(!facts.database && { sqlite: [`${data}/webui.db`, `${data}/vector_db/*.sqlite3`] }),

@@ -4,14 +4,31 @@ import { badRequestLimit, podProxy, type ReadyMade } from "./entry";
 const home = "/usr/src/paperless";
 const inbox = `${home}/consume`;
 
-/**
- * A person without permissions cannot open the first page, and only groups that exist are synchronized. The web
- * server starts after the migrations, which create the permissions.
- */
-const groups = `curl -fsS -o /dev/null http://127.0.0.1:8000/
+/** The web server starts after the migrations, which create the permissions, and after the account `admin`. */
+const inDjango = (code: string): string => `curl -fsS -o /dev/null http://127.0.0.1:8000/
 cd ${home}/src
 python3 manage.py shell -c '
-import os
+${code}
+'`;
+
+/**
+ * Everybody can read and delete a document without an owner. The workflow runs before those of the owner, which
+ * therefore win. It needs the path, because a merged or split document has the same source. The first start imports
+ * files before the workflow exists.
+ */
+const importOwner = `from django.conf import settings
+from django.contrib.auth.models import User
+from documents.models import Document, Workflow
+people = User.objects.exclude(username__in=["consumer", "AnonymousUser"])
+admin = people.filter(is_superuser=True).order_by("id").first()
+workflow, is_new = Workflow.objects.get_or_create(name="Owner of imported files", defaults={"order": -1})
+workflow.actions.exists() or workflow.actions.create(assign_owner=admin)
+workflow.triggers.exists() or workflow.triggers.create(sources="1", filter_path=f"{settings.CONSUMPTION_DIR}/*")
+if is_new and people.count() == 1:
+    Document.objects.filter(owner=None).update(owner=admin)`;
+
+/** A person without permissions cannot open the first page, and only groups that exist are synchronized. */
+const groups = `import os
 from django.contrib.auth.models import Group, Permission
 models = "correspondent customfield document documenttype note paperlesstask savedview sharelink storagepath tag uisettings"
 of_users = Permission.objects.filter(content_type__app_label="documents", content_type__model__in=models.split())
@@ -20,8 +37,7 @@ admins = os.environ["OIDC_ADMIN_GROUP"]
 for name in [admins, os.environ["OIDC_USER_GROUP"], *os.environ["OIDC_ALLOWED_GROUPS"].split(",")]:
     group, _ = Group.objects.get_or_create(name=name)
     if not group.permissions.exists():
-        group.permissions.set(Permission.objects.all() if name == admins else [*of_users, *to_share])
-'`;
+        group.permissions.set(Permission.objects.all() if name == admins else [*of_users, *to_share])`;
 
 /**
  * Each request opens a database connection, so requests take turns, and probes have their own. No variable does that:
@@ -44,6 +60,17 @@ def take_turns(get_response):
     return middleware
 take_turns.async_capable, take_turns.sync_capable = True, False
 MIDDLEWARE = [f"{__name__}.take_turns", *settings.MIDDLEWARE]
+`;
+
+/** A password by mail would bypass the login. No variable switches it off, except with the password of `admin`. */
+const withoutPasswordMail = `from django.http import HttpResponseNotFound
+def refuse_password_mail(get_response):
+    async def middleware(request):
+        is_reset = request.path_info.startswith("/accounts/password/") or "/auth/password/re" in request.path_info
+        return HttpResponseNotFound("Use the single sign-on.") if is_reset else await get_response(request)
+    return middleware
+refuse_password_mail.async_capable, refuse_password_mail.sync_capable = True, False
+MIDDLEWARE.insert(0, f"{__name__}.refuse_password_mail")
 `;
 
 export const paperless: ReadyMade = {
@@ -133,9 +160,16 @@ export const paperless: ReadyMade = {
       },
       files: {
         "/etc/granian.env": "DJANGO_SETTINGS_MODULE=paperless.queued_settings\n",
-        [`${home}/src/paperless/queued_settings.py`]: queuedSettings,
+        [`${home}/src/paperless/queued_settings.py`]:
+          queuedSettings + (login ? withoutPasswordMail : ""),
       },
-      ...(login && { setup: [{ name: "groups", when: "beforeRoute", script: groups }] }),
+      setup: [
+        {
+          name: "groups",
+          when: "beforeRoute",
+          script: inDjango(login ? `${importOwner}\n${groups}` : importOwner),
+        },
+      ],
       volumes: { [`${home}/data`]: 5, [`${home}/media`]: 50 },
       ...(hasInbox && { shared: { [inbox]: "paperless" } }),
       // It exits without a writable inbox, and the image's belongs to user 1000.

@@ -74,6 +74,7 @@ export const qbittorrent: ReadyMade = {
   ],
   tested: "4.5.2: a download",
   login: "proxy",
+  isForAdministrators: true,
   firstLogin: { user: "admin", secret: "ADMIN_PASSWORD" },
   missing: (facts) =>
     (facts.own["vpn"] ?? facts.own["egress"] ?? proxyEgress(facts)) === undefined

@@ -15,6 +15,7 @@ type Servarr = "radarr" | "sonarr" | "prowlarr";
 
 export const servarrLogin = {
   login: "proxy",
+  isForAdministrators: true,
   firstLogin: { user: "admin", secret: "ADMIN_PASSWORD", isReplacedByLogin: true },
   limits: () => ({ files: { "/config/config.xml": rewritten }, port: "[A-Z]+__SERVER__PORT" }),
 } as const satisfies Partial<ReadyMade>;

@@ -1,10 +1,14 @@
-import { type JsonObject, objectAt } from "../../config/base/json";
+import { type Json, type JsonObject, objectAt, objectsAt } from "../../config/base/json";
 import type { ConfigMap } from "../../config/base/kubernetes/kinds/builtIn";
 import type { KubernetesObject } from "../../config/base/kubernetes/kinds/live";
+import { toStrings } from "../../config/base/values";
+import { aboutApp } from "../../config/deployed/apps/changes";
 import { formatValue } from "../../config/problems/problem";
 import type { CoreSettings } from "../../config/sections/settings";
+import { appClient, appLoginsOf } from "./clients";
+import { groupsOf } from "./groups";
 import { issuerOf } from "./provider";
-import type { LoginSettings } from "./schema";
+import type { LoginSettings, Person } from "./schema";
 
 /** Where a state has the issuer of a client: in which resources, and after which key. */
 const places: readonly { readonly urn: RegExp; readonly key: string; readonly client?: string }[] =
@@ -63,8 +67,41 @@ function movedAddresses({ people }: LoginSettings, resources: JsonObject): reado
   });
 }
 
+/** Names the groups and the people that the proxy of an application no longer admits. */
+function lostAccess(
+  own: LoginSettings,
+  core: CoreSettings,
+  resources: JsonObject,
+): readonly string[] {
+  return appLoginsOf(core).flatMap((wanted) => {
+    const { app, path } = wanted;
+    const urn = Object.keys(resources).find(
+      (candidate) => candidate.includes(":ConfigMap::") && candidate.endsWith(`/login-app-${app}`),
+    );
+    const files: ConfigMap = objectAt(resources, urn ?? "", "outputs");
+    const [provider] = objectsAt(
+      JSON.parse(files.data?.["config.yaml"] ?? "{}") as Json,
+      "providers",
+    );
+    const before = toStrings(provider?.["allowedGroups"]);
+    const { groups } = appClient(wanted, own, core);
+    const lost = before.filter((group) => !groups.includes(group));
+    if (lost.length === 0) return [];
+    const isIn = (person: Person, some: readonly string[]): boolean =>
+      groupsOf(person, own).some((group) => some.includes(group));
+    const people = own.people.filter((person) => isIn(person, lost) && !isIn(person, groups));
+    const names =
+      people.length > 0 ? ` (${people.map(({ username }) => username).join(", ")})` : "";
+    return `${aboutApp(app)} no longer admits the group ${lost.join(", ")}${names}. To keep that access, set 'login: {groups: [${[...groups, ...lost].join(", ")}]}' at hybrid:${path}.`;
+  });
+}
+
 export const loginConsequences = (
   own: LoginSettings,
-  _core: CoreSettings,
+  core: CoreSettings,
   resources: JsonObject,
-): readonly string[] => [...changedIssuer(own, resources), ...movedAddresses(own, resources)];
+): readonly string[] => [
+  ...changedIssuer(own, resources),
+  ...movedAddresses(own, resources),
+  ...lostAccess(own, core, resources),
+];

@@ -10,7 +10,13 @@ import { authentik } from "./authentik/chart";
 import { checkLogin } from "./check";
 import { loginConsequences } from "./consequences";
 import { planLogin } from "./plan";
-import { appLoginSchema, type LoginKey, loginSchema, type LoginSettings } from "./schema";
+import {
+  adminGroupIn,
+  appLoginSchema,
+  type LoginKey,
+  loginSchema,
+  type LoginSettings,
+} from "./schema";
 
 const inPlace = { kind: "in place" } as const;
 const nodeByNode = { kind: "node by node", note: "Restarts each API server." } as const;
@@ -29,7 +35,10 @@ export const login: Feature<LoginSettings, LoginKey> = {
   needs: [{ feature: postgres, when: (written) => valueAt(written, "provider") === undefined }],
   role: "provider",
   appKeys: { login: appLoginSchema },
-  readyMadeKeys({ login: ofEntry }, { own: { login: own }, hostname }, hasSection) {
+  readyMadeKeys(entry, { own: { login: own }, hostname }, hasSection, sections) {
+    const ofEntry = entry.isForAdministrators
+      ? { mode: entry.login, groups: [adminGroupIn(sections)] }
+      : entry.login;
     if (own === undefined) return hasSection && hostname !== undefined ? { login: ofEntry } : {};
     const mode = loginModeOf(ofEntry);
     if (mode === undefined) return { login: overridden({ mode: "proxy" }, own) };

@@ -1,4 +1,6 @@
 import { z } from "zod";
+import { valueAt } from "../../config/base/values";
+import { cleanForm } from "../../config/sections/values/cleanForm";
 import { rootKeys } from "../../config/sections/values/rootKeys";
 import { dnsLabel, dnsName, httpsUrl } from "../../config/sections/values/formats";
 import { spelt, words } from "../../config/sections/values/spellings";
@@ -86,11 +88,18 @@ const kubectl = z.strictObject({
     .describe("Roles besides `cluster-admin` for the administrators."),
 });
 
+const defaultAdminGroup = "admins";
+
+/** The administrators' group of a stack file before its validation, which reports an invalid name. */
+export const adminGroupIn = (sections: unknown): string =>
+  groupName.safeParse(cleanForm(groupName, valueAt(sections, "login", "adminGroup"))).data ??
+  defaultAdminGroup;
+
 export const loginSchema = z
   .strictObject({
     hostname: dnsName.optional().describe("Host name of Authentik. Required without `provider`."),
     provider: provider.optional().describe("Another OIDC provider in place of Authentik."),
-    adminGroup: groupName.default("admins").describe("The group of administrators."),
+    adminGroup: groupName.default(defaultAdminGroup).describe("The group of administrators."),
     userGroup: groupName.default("users").describe("The group of all other people."),
     secondFactor: z
       .enum(["admins", "everyone", "optional"])

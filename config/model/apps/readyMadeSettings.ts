@@ -77,6 +77,9 @@ export function factsOf(own: Keys, cluster: object): EntryFacts {
     ...(relay && { relay }),
     sharedStorage: valueAt(cluster, "sharedStorage") !== undefined,
     inferenceHostname: textOf(valueAt(cluster, "inference", "hostname")),
+    models: listOf(valueAt(cluster, "inference", "models")).flatMap(
+      (model) => textOf(valueAt(model, "name")) ?? [],
+    ),
     hasModelKeys: valueAt(cluster, "inference", "proxy", "kind") !== "oauth2-proxy",
     homeNetwork: textOf(
       valueAt(homeSiteOf({ sites: mapOf(valueAt(cluster, "sites")) }), "lanCidr"),

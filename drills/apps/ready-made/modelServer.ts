@@ -21,7 +21,7 @@ import { objectsIn, renderProgram } from "../../grounds/program";
 /* The rendered pod of `hybrid:inference`, with Ollama on the processor and a model of 135 million parameters. */
 
 export const modelHost = "ai.example.org";
-export const model = "small:latest";
+export const model = "small:135m";
 
 export const modelServerImages: readonly Image[] = [
   {

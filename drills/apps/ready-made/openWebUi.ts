@@ -2,7 +2,8 @@ import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
 import { becomesReady, type Context, type PodDrill } from "../../grounds/realNode/pods/podDrill";
 import type { Image } from "../../grounds/realNode/images";
 import {
-  deploy,
+  deployStack,
+  sectionsOf,
   type Entry,
   firstLogin,
   imageOf,
@@ -10,7 +11,7 @@ import {
   stop,
   versionOf,
 } from "../../grounds/realNode/ready-made/deployment";
-import { answerIn, model, modelServerImages, question, withModelServer } from "./modelServer";
+import { answerIn, model, modelServerImages, question, sectionsWith, withModelServer } from "./modelServer";
 import { postgresImage, query } from "../../grounds/realNode/ready-made/postgres";
 import { type Person, Provider } from "../../grounds/realNode/ready-made/provider";
 import { bearer, Visitor } from "../../grounds/realNode/ready-made/visitor";
@@ -76,11 +77,11 @@ async function checkLogin(context: Context, provider: Provider): Promise<void> {
   const stored = `SELECT role FROM "user" WHERE email = 'alice@example.org'`;
   context.check("in PostgreSQL", await query(context, "open-webui", stored), "user");
 
-  const models = objectsAt((await browser.send("/api/models")).json(), "data");
-  context.check(
-    "her models",
-    models.map(({ id }) => id),
-    [model],
+  const bob = await logIn(context, provider, { name: "bob", groups: ["admins"] });
+  const own = { id: "bobs", name: "bobs", base_model_id: model, meta: {}, params: {} };
+  context.check("he creates a model", await bob.browser.statusOf("/api/v1/models/create", { body: own }), 200);
+  await context.eventually("her models", [model], async () =>
+    objectsAt((await browser.send("/api/models?refresh=true")).json(), "data").map(({ id }) => id),
   );
   const completion = await browser.send("/api/chat/completions", { body: question(model) });
   context.check("the answer to her question", answerIn(completion.json()), "Paris");
@@ -111,7 +112,8 @@ export const openWebUi: PodDrill = {
     "Open WebUI has no registration, logs people in, and answers from the cluster's model",
   images: [image, postgresImage, ...modelServerImages],
   run: async (context) => {
-    await deploy(context, entry);
+    const { inference } = sectionsWith([model]);
+    await deployStack(context, { ...sectionsOf([entry]), inference }, [entry.use]);
     await context.step("it starts while the provider and the model are down", () =>
       becomesReady(context, "open-webui"),
     );

@@ -50,12 +50,6 @@ describe("Open WebUI", () => {
     },
   );
 
-  it("shows the cluster's models to everyone, but not those of the owner's API", () => {
-    expect(resolved([chat]).env).toHaveProperty("BYPASS_MODEL_ACCESS_CONTROL", "true");
-    const env = { OPENAI_API_BASE_URL: "https://api.example.net/v1" };
-    expect(resolved([{ ...chat, env }]).env).not.toHaveProperty("BYPASS_MODEL_ACCESS_CONTROL");
-  });
-
   it("searches with SearXNG, also behind the proxy of the login", () => {
     const apps = [chat, { use: "searxng", name: "find", hostname: "find.example.org" }];
     expect(resolved(apps, { login })).toMatchObject({

@@ -222,7 +222,9 @@ describe("own groups", () => {
 
   it("get the permissions of users in Paperless, unless they have some", () => {
     const django = `
-import json, sys, types
+import json, sys, types, unittest.mock
+sys.modules["django.conf"] = sys.modules["documents.models"] = other = unittest.mock.MagicMock()
+other.Workflow.objects.get_or_create.return_value = other, False
 groups = {"guests": ["own"]}
 def get_or_create(name):
     held = groups.setdefault(name, [])
@@ -232,7 +234,7 @@ def select(content_type__app_label, codename__in=None, **_):
 def model(**methods):
     return types.SimpleNamespace(objects=types.SimpleNamespace(**methods))
 sys.modules["django.contrib.auth.models"] = types.SimpleNamespace(
-    Group=model(get_or_create=get_or_create), Permission=model(all=lambda: ["all"], filter=select))
+    User=other, Group=model(get_or_create=get_or_create), Permission=model(all=lambda: ["all"], filter=select))
 exec(sys.argv[-1])
 print(json.dumps(groups))`;
     writeFileSync(path.join(directory, "manage.py"), django);
@@ -241,6 +243,51 @@ print(json.dumps(groups))`;
     expect(
       JSON.parse(shell(app, `curl() { :; }\ncd() { :; }\n${scriptOf(app, "groups")}`)),
     ).toEqual({ admins: ["all"], users: ofUsers, family: ofUsers, guests: ["own"] });
+  });
+});
+
+describe("Paperless", () => {
+  it.each([
+    ["a new installation", 1, [{ owner: "admin" }]],
+    ["one with other accounts", 2, []],
+  ])("gives the imports of %s to admin, and no upload", (_title, accounts, updates) => {
+    const django = `
+import json, sys, unittest.mock
+django = unittest.mock.MagicMock()
+sys.modules.update(dict.fromkeys(["django.conf", "django.contrib.auth.models", "documents.models"], django))
+django.settings.CONSUMPTION_DIR = "/inbox"
+django.Workflow.objects.get_or_create.return_value = django, True
+django.actions.exists.return_value = django.triggers.exists.return_value = False
+django.User.objects.exclude().count.return_value = ${accounts}
+django.User.objects.exclude().filter().order_by().first.return_value = "admin"
+exec(sys.argv[-1])
+writes = django.actions.create, django.triggers.create, django.Document.objects.filter().update
+print(json.dumps([call.kwargs for write in writes for call in write.call_args_list]))`;
+    writeFileSync(path.join(directory, "manage.py"), django);
+    const app = resolved("paperless");
+    expect(JSON.parse(shell(app, `curl() { :; }\ncd() { :; }\n${scriptOf(app, "groups")}`))).toEqual([
+      { assign_owner: "admin" },
+      { sources: "1", filter_path: "/inbox/*" },
+      ...updates,
+    ]);
+  });
+
+  it.each([
+    [{ login, smtp }, ["Use the single sign-on.", "Use the single sign-on.", "served"]],
+    [{ smtp }, ["served", "served", "served"]],
+  ])("refuses a password by mail only with single sign-on: %#", (sections, answers) => {
+    const { files } = resolved("paperless", {}, sections);
+    writeFileSync(path.join(directory, "queued.py"), files["/usr/src/paperless/src/paperless/queued_settings.py"] ?? "");
+    const script = `python3 - <<'END'
+import asyncio, sys, types, unittest.mock
+django = unittest.mock.MagicMock(HttpResponseNotFound=str, sync_to_async=lambda _: unittest.mock.AsyncMock())
+sys.modules.update(dict.fromkeys(["asgiref.sync", "django.db", "django.http", "paperless"], django))
+import queued
+first = getattr(queued, queued.MIDDLEWARE[0].split(".")[1])(unittest.mock.AsyncMock(return_value="served"))
+for path in "/accounts/password/reset/", "/api/auth/headless/app/v1/auth/password/request", "/accounts/login/":
+    print(asyncio.run(first(types.SimpleNamespace(path_info=path, headers={}))))
+END`;
+    expect(shell(resolved("paperless"), script).trim().split("\n")).toEqual(answers);
   });
 });
 
