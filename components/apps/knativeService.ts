@@ -10,6 +10,7 @@ import {
   servingApi,
   servingNamespace,
 } from "../../config/model/apps/scaleToZero";
+import { internalPathsOf } from "../../config/model/apps/internalPaths";
 import { operatorObject } from "../kubernetes/operatorObject";
 import { type PublicRouteArgs, publicRoute } from "./publicRoute";
 import type { AppConfiguration } from "./configuration";
@@ -164,6 +165,7 @@ export function knativeAddresses(
       service: app.name,
       port: 80,
       pods,
+      internalPaths: internalPathsOf(app),
       backend,
     },
     { ...opts, dependsOn: [grant] },

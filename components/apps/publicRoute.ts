@@ -20,6 +20,8 @@ export interface PublicRouteArgs {
   readonly pods?: RoutePods | undefined;
   /** Paths that other ports of these pods serve. Each port has the same number in its Service. */
   readonly paths?: readonly PathBackend[];
+  /** Paths that the host names do not serve. */
+  readonly internalPaths?: readonly string[];
   /** A Service of another namespace in place of `service`, with `pods`. It needs a ReferenceGrant. */
   readonly backend?: { readonly name: string; readonly namespace: string };
 }
@@ -27,7 +29,17 @@ export interface PublicRouteArgs {
 /** Serves a Service over HTTPS. Listener, certificate and DNS records come with the host name. */
 export function publicRoute(
   name: string,
-  { settings, hostname, namespace, service, port, pods, paths = [], backend }: PublicRouteArgs,
+  {
+    settings,
+    hostname,
+    namespace,
+    service,
+    port,
+    pods,
+    paths = [],
+    internalPaths,
+    backend,
+  }: PublicRouteArgs,
   opts: pulumi.CustomResourceOptions,
 ): k8s.apiextensions.CustomResource {
   const hostnames = [hostname].flat().map((written) => cleanArguments(dnsName, written) as string);
@@ -49,7 +61,7 @@ export function publicRoute(
     });
   }
   const spec = routeSpec(
-    { name: service, hostnames, paths, backend },
+    { name: service, hostnames, paths, internalPaths, backend },
     listeners,
     port === undefined ? [] : [port],
     settings.gateway,

@@ -15,6 +15,7 @@ import {
   portText,
 } from "../../config/model/apps/ports";
 import { type App, frontPort } from "../../config/model/apps/apps";
+import { internalPathsOf } from "../../config/model/apps/internalPaths";
 import { isHomeOnly } from "../../config/model/network/homeAccess";
 import { onHomeAddresses } from "../home/proxy";
 import { type PublicRouteArgs, publicRoute } from "./publicRoute";
@@ -114,7 +115,14 @@ export function appServices(
     const pods = port === undefined ? undefined : { labels: frontLabelsOf(app), port };
     publicRoute(
       `${name}-route`,
-      { settings, hostname: app.hostnames, ...backend, pods, paths },
+      {
+        settings,
+        hostname: app.hostnames,
+        ...backend,
+        pods,
+        paths,
+        internalPaths: internalPathsOf(app),
+      },
       { ...opts, dependsOn: [service] },
     );
   }

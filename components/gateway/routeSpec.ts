@@ -2,6 +2,7 @@ import { visitorFilters } from "../../config/base/kubernetes/visitorHeaders";
 import type { App } from "../../config/model/apps/apps";
 import type { PathRoute } from "../../config/model/apps/ports";
 import { gatewayName, gatewayNamespace, listenerFor, type ProxySettings } from "./gateway";
+import { internalMatches } from "./internalMatches";
 
 /** A path with the Service that has its port. */
 export type PathBackend = PathRoute & {
@@ -21,9 +22,11 @@ export function routeSpec(
     name,
     hostnames,
     paths = [],
+    internalPaths = [],
     backend = { name },
   }: Pick<App, "name" | "hostnames"> & {
     readonly paths?: readonly PathBackend[];
+    readonly internalPaths?: readonly string[] | undefined;
     readonly backend?: { readonly name: string; readonly namespace?: string } | undefined;
   },
   listeners: readonly string[],
@@ -45,6 +48,10 @@ export function routeSpec(
         matches: below(path),
         backendRefs: [{ name: service, port }],
       })),
+      // The Gateway API has no fixed response. The Gateway answers a rule without a backend with 500.
+      ...(internalPaths.length > 0
+        ? [{ matches: internalMatches(internalPaths), backendRefs: [] }]
+        : []),
     ].map((rule) => ({ ...rule, filters: visitorFilters(proxy?.proxy) })),
   };
 }

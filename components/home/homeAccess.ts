@@ -8,6 +8,7 @@ import {
 } from "../../config/model/apps/external";
 import { appsIn } from "../../config/model/apps/resolved";
 import type { PlannedObject } from "../../config/model/features/plan";
+import { internalPathsOf } from "../../config/model/apps/internalPaths";
 import { pathRoutesOf } from "../../config/model/apps/ports";
 import { frontPort } from "../../config/model/apps/apps";
 import { homeAccessOf, homeNamespace, isHomeOnly } from "../../config/model/network/homeAccess";
@@ -48,6 +49,7 @@ export function homeObjects(settings: Settings): HomeObjects {
               hostnames,
               port,
               paths: pathRoutesOf(app),
+              internalPaths: internalPathsOf(app),
               ...(isExternal(app) && { external }),
             },
           ];

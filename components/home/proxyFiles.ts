@@ -19,6 +19,7 @@ export interface HomeRoute {
   >;
   /** The longest first. */
   readonly paths?: readonly PathRoute[];
+  readonly internalPaths?: readonly string[];
 }
 
 export const directories = {
@@ -54,8 +55,14 @@ const forwards = ({
   name,
   hostnames: host,
   paths = [],
+  internalPaths = [],
   external,
 }: HomeRoute): readonly CaddyRoute[] => [
+  // Caddy compares the decoded and cleaned path, in any case.
+  ...internalPaths.map((path) => ({
+    match: [{ host, path: ["", "/*", ";*", ".*"].map((rest) => path + rest) }],
+    ...respond(404, "Only pods of the cluster reach this path."),
+  })),
   ...paths.map(({ path, port }) =>
     forward({ host, path: [path, `${path}/*`] }, `${routesService(name)}.${name}.svc:${port}`),
   ),

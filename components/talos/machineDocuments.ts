@@ -31,7 +31,7 @@ import {
   type VolumeConfig,
   volumeDocuments,
 } from "./volumes";
-import { vxlanRules } from "./vxlanRule";
+import { lanRules } from "./lanRules";
 
 export type TalosDocument =
   | MachinePatch
@@ -82,7 +82,7 @@ export const nodeDocuments = (
 ): readonly object[] => [
   ...machineDocuments(settings, node, mtu),
   ...timeServers(settings, node),
-  ...vxlanRules(settings, node),
+  ...lanRules(settings, node),
   ...staticHosts(settings, node),
   ...shareDisks(settings, node),
   ...(settings.features ?? []).flatMap(({ plan: { talosPatches = {}, nodePatches = {} } }) => [

@@ -4,31 +4,33 @@ import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import type { NodeSettings, Settings } from "../../config/sections/settings";
 import { deployedResources } from "../../config/base/pulumi/stackState";
 import { serializeDocument } from "./document";
-import { vxlanRules, worksWithoutTunnels } from "./vxlanRule";
+import { lanRules, worksWithoutTunnels } from "./lanRules";
 
-/** Adds the workers that a program creates after its cluster to the VXLAN rule of every node. */
+/** Adds the workers that a program creates after its cluster to the firewall rules of every node. */
 export class VxlanPeers {
   readonly #declared: string[] = [];
   #all: Promise<readonly string[]> | undefined;
 
   public constructor(private readonly settings: Settings) {}
 
-  /** @returns what replaces the rule among the serialized documents of the node */
+  /** @returns what replaces the rules among the serialized documents of the node */
   public register(node: NodeSettings): ReadonlyMap<string, Promise<string>> {
     const { settings } = this;
     if (node.site !== "home" || !worksWithoutTunnels(settings)) return new Map();
     this.#declared.push(node.address);
-    const ruleWith = (added: readonly string[]): string =>
-      vxlanRules(settings, node, added).map(serializeDocument).join("");
-    const rule = (this.#all ??= this.#addresses()).then(async (all) => {
+    const rulesWith = (added: readonly string[]): readonly string[] =>
+      lanRules(settings, node, added).map(serializeDocument);
+    const rules = (this.#all ??= this.#addresses()).then(async (all) => {
       if (!all.includes(node.address)) {
         await warn(
           `${node.name}: is created after an 'await', so the other nodes accept its pod traffic only through KubeSpan. Fix: deploy once more`,
         );
       }
-      return ruleWith(all);
+      return rulesWith(all);
     });
-    return new Map([[ruleWith([]), rule]]);
+    return new Map(
+      rulesWith([]).map((rule, index) => [rule, rules.then((all) => all[index] ?? rule)]),
+    );
   }
 
   /** Only the state has a worker that the program creates after an `await`. */

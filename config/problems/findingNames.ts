@@ -30,6 +30,7 @@ export const findingNames = [
   "shares-are-nfs-exports",
   "shares-are-not-served",
   "vpns-are-not-bypassed",
+  "subscriptions-have-their-own-path",
 ] as const;
 
 export type FindingName = (typeof findingNames)[number];

@@ -8,6 +8,7 @@ import {
 } from "../../config/checks/common/appEntries";
 import type { AppEntry } from "../../config/model/apps/validEntries";
 import { checkSite } from "../../config/model/features/siteCheck";
+import { appFinding } from "../../config/problems/finding";
 import { removalFix, settingFix, textFix } from "../../config/problems/fix";
 import { containersOf } from "../../config/model/apps/containers";
 import type { App } from "../../config/model/apps/apps";
@@ -158,6 +159,17 @@ function subscriptionProblems(entry: AppEntry<App>, core: Core): readonly Proble
         ...removalFix(at(index)),
       }),
     ),
+    ...subscriptions
+      .filter(({ path }) => /^\/+$/.test(path) && entry.app.hostnames.length > 0 && isOpen(path))
+      .map(({ index, type, schedule }) => {
+        const message = `expected a path of its own, got "/"; every visitor of ${entry.app.hostnames.join(", ")} could send an event`;
+        const selector = type === undefined ? `schedule: '${schedule}'` : `type: ${type}`;
+        const edit = `let the program take its events at /events, and write {${selector}, path: /events}`;
+        return {
+          ...appProblem(entry.path, `subscribe[${index}]`, message, edit),
+          finding: appFinding("subscriptions-have-their-own-path", entry.app.name),
+        };
+      }),
     ...subscriptions
       .filter(({ path }) => !isOpen(path))
       .map(({ index, path }) => {

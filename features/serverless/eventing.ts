@@ -14,7 +14,7 @@ import {
 import type { Site } from "../../config/sections/settings";
 import { type Installation, installationObject } from "./installation";
 import { closedNamespace, policy } from "./network";
-import { sendsEvents, subscriptionsOf } from "./schema";
+import { sendsEvents, subscriptionsOf, usesEvents } from "./schema";
 
 /* The applications of the stack file share one broker. Tenants have none: a trigger can name any URL. */
 
@@ -105,11 +105,13 @@ export function eventingPolicies(apps: readonly App[]): readonly PlannedObject[]
 
 /** The way of an application to the broker, and that of its events to it. */
 export function extendApp(app: App): AppExtension | undefined {
-  const getsEvents = subscriptionsOf(app).length > 0 && !scalesToZero(app);
-  if (!getsEvents && !sendsEvents(app)) return undefined;
+  if (!usesEvents(app)) return undefined;
+  const internalPaths = subscriptionsOf(app).map(({ path }) => path);
+  const getsEvents = internalPaths.length > 0 && !scalesToZero(app);
   // Without a port: the proxy of another feature may get the requests.
   const accepts = policy({ name: "events" }, {}, { ingress: [{ fromEndpoints: dispatchers }] });
   return {
+    internalPaths,
     ...(sendsEvents(app) && {
       env: { K_SINK: brokerUrl },
       egress: [{ namespace, ...brokerIngress }],

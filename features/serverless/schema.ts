@@ -40,7 +40,9 @@ const path = z
   .max(200)
   .regex(/^\/[\w.~/-]*$/, "a path such as '/events'")
   .optional()
-  .describe("Path that gets the POST requests. Default: `/`.");
+  .describe(
+    "Path that gets the POST requests. The application's host names do not serve it. Default: `/`, only without a host name.",
+  );
 
 const subscriptions = z.array(
   z.union(

@@ -1,4 +1,5 @@
 import type { ResolvedApp } from "../../model/apps/app";
+import { internalPathsOf } from "../../model/apps/internalPaths";
 import { webItemOf } from "../../model/apps/lanAddress";
 import {
   eachPort,
@@ -18,7 +19,7 @@ import { appProblem, completeAppsOf, duplicates } from "../common/appEntries";
 import type { AppEntry } from "../../model/apps/validEntries";
 import type { Check } from "../common/check";
 import { webPortProblems } from "../network/lanAddress";
-import { clusterServiceOn } from "../network/publishedPorts";
+import { clusterServiceOn, findingOfPort } from "../network/publishedPorts";
 
 /**
  * Rejects duplicate ports. The Service exposes the HTTP port as port 80. Its own number may be listed for `calls`,
@@ -75,8 +76,10 @@ function routeProblems({ path, app }: AppEntry<App>): readonly Problem[] {
   if (app.port === undefined) {
     return refuse("expected 'port' for all other paths, got none", "add 'port'");
   }
-  if (routes.length > maximumRoutes) {
-    const message = `expected at most ${maximumRoutes} paths, got ${routes.length}; a route has no more`;
+  // The internal paths have one rule.
+  const maximum = maximumRoutes - Math.min(internalPathsOf(app).length, 1);
+  if (routes.length > maximum) {
+    const message = `expected at most ${maximum} paths, got ${routes.length}; a route has no more`;
     return refuse(message, "replace paths by their common beginning");
   }
   const [twice] = duplicates(routes, (route) => route.path);
@@ -123,7 +126,8 @@ export const appPorts: Check = (settings) => {
           users.set(portText(port), user ?? `hybrid:${path}`);
           if (user === undefined) return [];
           const message = `expected a port that is free on the ${nodes}, got ${portText(port)}, which belongs to ${user}`;
-          return [appProblem(path, "ports", message, "set 'publish' to another port number")];
+          const edit = "set 'publish' to another port number";
+          return [{ ...appProblem(path, "ports", message, edit), ...findingOfPort(port) }];
         })
         .slice(0, 1),
     ),

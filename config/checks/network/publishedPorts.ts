@@ -35,11 +35,26 @@ const clusterPorts: readonly ClusterPorts[] = [
   { protocol: "udp", first: 51820, last: 51820, service: "KubeSpan, always open" },
 ];
 
+/** A cluster works while it publishes one of these, so they stop only a deployment. */
+const leakingPorts: readonly ClusterPorts[] = [
+  tcp(2381, "the metrics of etcd"),
+  tcp(2383, "the HTTP API of etcd"),
+  tcp(9962, "the metrics of Cilium", 9965),
+];
+
+const serviceIn = (ranges: readonly ClusterPorts[], { port, protocol }: AppPort) =>
+  ranges.find((range) => range.protocol === protocol && port >= range.first && port <= range.last)
+    ?.service;
+
 /** The service of the cluster that has a port; undefined for other ports. */
-export const clusterServiceOn = ({ port, protocol }: AppPort): string | undefined =>
-  clusterPorts.find(
-    (range) => range.protocol === protocol && port >= range.first && port <= range.last,
-  )?.service;
+export const clusterServiceOn = (port: AppPort): string | undefined =>
+  serviceIn([...clusterPorts, ...leakingPorts], port);
+
+/** The part of a problem with a published port that lets a repair go on. */
+export const findingOfPort = (port: AppPort): Pick<Problem, "finding"> =>
+  serviceIn(leakingPorts, port) === undefined
+    ? {}
+    : { finding: { name: "cluster-ports-are-closed" } };
 
 /**
  * Limits of a Hetzner firewall. The third limit, 500 effective rules (networks times rules), cannot be
@@ -101,11 +116,12 @@ const firewallLimits: Check = (settings) => {
 export const publishedPorts: Check = (settings) => {
   const problems = (settings.network?.publishedPorts ?? []).flatMap((entry, index): Problem[] => {
     if (entry?.port === undefined || entry.protocol === undefined) return [];
-    const service = clusterServiceOn({ port: entry.port, protocol: entry.protocol });
+    const port = { port: entry.port, protocol: entry.protocol };
+    const service = clusterServiceOn(port);
     if (service === undefined) return [];
     const path = `network.publishedPorts[${index}]`;
     const message = `expected a port of a public service, got ${entry.port}/${entry.protocol}: ${service}`;
-    return [{ path, message, ...removalFix(path) }];
+    return [{ path, message, ...removalFix(path), ...findingOfPort(port) }];
   });
   return [...problems, ...firewallLimits(settings)];
 };

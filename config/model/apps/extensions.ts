@@ -30,6 +30,7 @@ export function mergedExtension(
     );
   const hosts = extensions.flatMap((extension) => extension.hosts ?? []);
   const devices = extensions.flatMap((extension) => extension.devices ?? []);
+  const internalPaths = extensions.flatMap((extension) => extension.internalPaths ?? []);
   const proxy = extensions.find((extension) => extension.proxy !== undefined)?.proxy;
   return {
     env: variables(({ env }) => env),
@@ -38,6 +39,7 @@ export function mergedExtension(
     ...(hosts.length > 0 && { hosts }),
     objects: extensions.flatMap(({ objects = [] }) => objects),
     ...(devices.length > 0 && { devices }),
+    ...(internalPaths.length > 0 && { internalPaths }),
     ...(proxy && { proxy }),
   };
 }

@@ -221,6 +221,8 @@ export interface Plan {
   readonly talosPatches?: Readonly<
     Partial<Record<"all" | "controlplane" | "worker", readonly object[]>>
   >;
+  /** TCP ports on which nodes serve metrics without a login. The firewall of a home node closes them to the LAN. */
+  readonly metricsPorts?: readonly number[];
   /** One further patch for single nodes, by their names. A node can have the name of a role. */
   readonly nodePatches?: Readonly<Record<string, object>>;
   /** Merged into the values of Cilium. A change restarts its agents, one at a time. */
@@ -286,6 +288,8 @@ export interface AppExtension extends Variables {
   /** Created in the namespace of the application before its pods, such as an ExternalSecret. */
   readonly objects?: readonly PlannedObject[];
   readonly proxy?: AppProxy;
+  /** Paths of its `port` that only pods call. Its host names do not serve them. */
+  readonly internalPaths?: readonly string[];
   /** Resources of a device plugin. The main container gets one of each, and an update stops the old pod first. */
   readonly devices?: readonly string[];
   /** The private roots of `hosts` in canonical PEM. A ready-made application trusts them. */

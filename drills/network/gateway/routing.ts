@@ -5,7 +5,7 @@ import type { GatewayStage } from "../../grounds/gateway/stage";
 import type { Drill } from "../../harness/drill";
 
 const [wiki] = baseSections.apps;
-const apps = [wiki, { ...wiki, name: "blog", hostname: "blog.example.org" }];
+const apps = [wiki, { ...wiki, name: "blog", hostname: "blog.example.org", metrics: "/metrics" }];
 
 const isBlog = (object: JsonObject, kind: string): boolean =>
   object["kind"] === kind && textAt(object, "metadata", "name") === "blog";
@@ -39,6 +39,11 @@ export const routing: Drill<GatewayStage> = {
         context.check("rejections", (await stage.load(objects)).rejections, []);
         context.check("who answers", await answers(), ["wiki/wiki", "blog/blog"]);
         context.check("HTTP", (await stage.request(`http://${wiki.hostname}/`)).status, 301);
+        const paths = { "/metrics": 500, "/%6Detrics/": 500, "//METRICS": 500, "/metrics2": 200 };
+        for (const [path, expected] of Object.entries(paths)) {
+          const { status } = await stage.request(`https://blog.example.org${path}`);
+          context.check(`the path ${path}`, status, expected);
+        }
 
         await stage.load(objects, { "blog/blog": null });
         context.check("without a pod", await answers(), ["wiki/wiki", 503]);

@@ -86,7 +86,14 @@ const refused: Drill<HomeStage> = {
     ] as const) {
       context.check(what, (await request(sources.lan, host, ...options)).status, status);
     }
+    for (const path of ["/metrics", "/METRICS/", "//metrics", "/%6detrics", "/a/../metrics"]) {
+      const { status } = await request(sources.lan, wiki + path, "--path-as-is");
+      context.check(`the metrics at ${path}`, status, 404);
+    }
     context.check("requests that reached an application", received.slice(length), []);
+    for (const url of [`${wiki}/metrics2`, "photos.home.example.org/metrics"]) {
+      context.check(`${url} stays open`, (await request(sources.lan, url)).status, 200);
+    }
   },
 };
 

@@ -1,7 +1,5 @@
-import ipaddr from "ipaddr.js";
 import { isStopped } from "../../../config/model/apps/stopped";
 import { completeAppsOf } from "../../../config/checks/common/appEntries";
-import { homeNodesOf } from "../../../config/checks/common/check";
 import type { Plan, PlannedObject } from "../../../config/model/features/plan";
 import { editFix, settingFix } from "../../../config/problems/fix";
 import { clusterwidePolicy } from "../../../config/base/kubernetes/ciliumPolicy";
@@ -19,8 +17,6 @@ import { exportersOf } from "./exporters";
 import { nodeJob, podJob, probeJobs, type ScrapeConfig, type Scraper } from "./scrapeConfigs";
 import {
   appName,
-  ciliumMetricsPort,
-  envoyMetricsPort,
   etcdMetricsPort,
   kubernetesTargets,
   nodeExporterTarget,
@@ -116,7 +112,7 @@ const namespacePolicy = (namespace: string, port: number | undefined): PlannedOb
 
 const listensOnNode = { extraArgs: { "bind-address": "0.0.0.0" } };
 
-/** The firewall of a VPS closes these ports. */
+/** The controller manager and the scheduler ask for a token. */
 const controlPlanePatch = {
   cluster: {
     controllerManager: listensOnNode,
@@ -147,6 +143,7 @@ export function collectionPlan(collection: Collection, core: CoreSettings): Plan
     ],
     objects: workloads.flatMap((workload) => objectsOf(workload, core)),
     pods: workloads.map((workload) => plannedPodsOf(workload, core)),
+    metricsPorts: [etcdMetricsPort, scraper.nodePort],
     ciliumValues: { prometheus: { enabled: true } },
     talosPatches: { controlplane: [controlPlanePatch] },
   };
@@ -166,21 +163,6 @@ function portProblems(key: string, ports: readonly number[], core: ValidParts<Co
     }));
 }
 
-/** The nodes at home have no firewall. */
-function addressProblems(key: string, ports: readonly number[], core: ValidParts<CoreSettings>) {
-  const names = homeNodesOf(core).flatMap(({ node: { name, address } }) =>
-    address !== undefined && ipaddr.parse(address).range() === "unicast" ? (name ?? address) : [],
-  );
-  if (names.length === 0) return [];
-  const problem: Problem = {
-    path: key,
-    message: `serves metrics without a login on the public address of ${names.join(", ")}`,
-    isWarning: true,
-    ...editFix(`close the TCP ports ${ports.join(", ")} in a firewall in front of the home nodes`),
-  };
-  return [problem];
-}
-
 /** A site without a node for the pods, metrics without a port, and ways from the internet to the metrics. */
 export function collectionProblems(
   { namespace: key, nodePort }: Pick<Scraper, "namespace" | "nodePort">,
@@ -190,7 +172,6 @@ export function collectionProblems(
   const { nodes = [], apps = [] } = core;
   const sites = nodes.flatMap((node) => (node?.site && isUntainted(node) ? [node.site] : []));
   const [firstSite] = sites;
-  const ports = [etcdMetricsPort, nodePort, ciliumMetricsPort, envoyMetricsPort];
   return [
     ...(site === undefined || firstSite === undefined || sites.includes(site)
       ? []
@@ -210,7 +191,6 @@ export function collectionProblems(
           }
         : [],
     ),
-    ...portProblems(key, ports, core),
-    ...addressProblems(key, ports, core),
+    ...portProblems(key, [nodePort], core),
   ];
 }

@@ -153,7 +153,7 @@ describe("the checks reject", () => {
     ],
     [
       { monitoring: {}, apps: [{ ...app, access: "home", ports: [{ port: 80, publish: 9964 }] }] },
-      "serves metrics on port 9964",
+      "belongs to the metrics of Cilium",
     ],
     [{ telemetry: { endpoint: "otel.example.org:4318" } }, "begins with https://"],
     [{ telemetry: { endpoint: "https://otel.example.org:4317" } }, "the port of gRPC"],
@@ -168,16 +168,6 @@ describe("the checks reject", () => {
       expect.stringContaining("monitoring.site: expected a site with a node"),
     ]);
   });
-});
-
-it("warns of home nodes with a public address", () => {
-  const text = JSON.stringify({ ...hybrid, monitoring: {} });
-  const isWarned = (network: string): boolean =>
-    validate(
-      JSON.parse(text.replaceAll("192.168.1.", network)) as JsonObject,
-      features,
-    ).warnings.some(({ message }) => message.includes("without a login on the public address"));
-  expect(["192.168.1.", "11.0.0."].map(isWarned)).toEqual([false, true]);
 });
 
 describe("the URL of ntfy", () => {

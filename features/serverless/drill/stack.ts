@@ -28,7 +28,7 @@ export const stack = (apiSleeps: boolean): Promise<Program> =>
           hostname: "api.example.org",
           scaleToZero: apiSleeps,
           secrets: { TOKEN: { generate: 16 } },
-          subscribe: ["order.created"],
+          subscribe: [{ type: "order.created", path: "/order" }],
         }),
         drilled("wiki", {
           hostname: "wiki.example.org",

@@ -133,7 +133,7 @@ describe("the network policies", () => {
   let policies: readonly JsonObject[];
   beforeAll(async () => {
     const apps = [
-      sleeper({ subscribe: ["order.created"] }),
+      sleeper({ subscribe: [{ type: "order.created", path: "/events" }] }),
       app("other", { scaleToZero: true }),
       app("web", { calls: ["api"], sendsEvents: true, egress: "none" }),
       app("reader", { calls: [{ name: "api", paths: ["GET /v1/*"] }], subscribe: ["a"] }),

@@ -58,7 +58,7 @@ const thresholds = {
 /** Messages never suggest opening these services to the internet. */
 const internalPorts = [
   "22/tcp",
-  "2379-2380/tcp",
+  "2379-2383/tcp",
   "3306/tcp",
   "3389/tcp",
   "4240-4245/tcp",
@@ -66,6 +66,7 @@ const internalPorts = [
   "6379/tcp",
   "7445/tcp",
   "8472/udp",
+  "9962-9965/tcp",
   "10250-10259/tcp",
   "11434/tcp",
   "50001/tcp",

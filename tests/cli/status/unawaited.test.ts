@@ -65,7 +65,7 @@ const withOptions = stackFile(
         port: 80,
         hostname: "hook.example.org",
         scaleToZero: true,
-        subscribe: ["order", { schedule: "0 3 * * *" }],
+        subscribe: [{ type: "order", path: "/events" }, { schedule: "0 3 * * *", path: "/tick" }],
       },
       {
         name: "files",

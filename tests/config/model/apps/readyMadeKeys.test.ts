@@ -98,7 +98,7 @@ const cases: readonly Case[] = [
   { key: "scaleToZero", value: true, sections: serverless, effect: scalesToZero },
   {
     key: "subscribe",
-    value: ["shop.order"],
+    value: [{ type: "shop.order", path: "/events" }],
     sections: serverless,
     effect: (app, plans) => (plans + JSON.stringify(app.extension)).includes("shop.order"),
   },

@@ -1,7 +1,8 @@
 import { type ClusterSettings, HybridCluster, setMocks, TalosNode } from "../../../api";
-import { vxlanRules } from "../../../components/talos/vxlanRule";
+import { lanRules } from "../../../components/talos/lanRules";
 import { allSecretKeys } from "../../../config/base/secrets/coreSecrets";
 import { validate } from "../../../config/validate";
+import { features } from "../../../features";
 import { exampleInput } from "../../support/examples";
 
 /** The last numbers of the addresses in a rule. */
@@ -10,11 +11,11 @@ const hostsIn = (text = ""): string => text.match(/\d+(?=\/32)/g)?.join() ?? "no
 const patched = (patch: object) => ({
   talosPatches: { "home-1": [{ apiVersion: "v1alpha1", ...patch }] },
 });
-const ownRule = (ports: unknown) =>
+const ownRule = (ports: unknown, protocol = "udp") =>
   patched({
     kind: "NetworkRuleConfig",
     name: "own",
-    portSelector: { ports: [ports], protocol: "udp" },
+    portSelector: { ports: [ports], protocol },
     ingress: [{ subnet: "192.168.1.0/24" }],
   });
 
@@ -42,9 +43,41 @@ it.each<[string, string, object, string[]]>([
   const { settings, problems } = validate({ ...exampleInput(shape), ...changes });
   if (settings === undefined) throw new Error(JSON.stringify(problems));
   const rulesAt = (site: string) =>
-    settings.nodes.filter((node) => node.site === site).map((node) => vxlanRules(settings, node));
-  expect(rulesAt("home").map((rules) => hostsIn(JSON.stringify(rules)))).toEqual(expected);
+    settings.nodes.filter((node) => node.site === site).map((node) => lanRules(settings, node));
+  expect(rulesAt("home").map((rules) => hostsIn(JSON.stringify(rules.find(({ name }) => name === "hybrid-vxlan"))))).toEqual(expected);
   expect(rulesAt("vps").flat()).toEqual([]);
+});
+
+describe("the metrics of a home node", () => {
+  function rulesOf(shape: string, changes: object) {
+    const { settings, problems } = validate({ ...exampleInput(shape), ...changes }, features);
+    if (settings === undefined) throw new Error(JSON.stringify(problems));
+    return settings.nodes
+      .flatMap((node) => lanRules(settings, node))
+      .filter(({ name }) => name === "hybrid-metrics")
+      .map(({ portSelector, ingress }) => [
+        `${portSelector.protocol} ${portSelector.ports.join()}`,
+        ingress.map(({ subnet }) => subnet).join(),
+      ]);
+  }
+  const [cilium, pods] = ["9962,9963,9964,9965", "10.244.0.0/16"];
+  const collectors = { monitoring: {}, telemetry: { endpoint: "https://otel.example.org" } };
+
+  it("are open only to the node, its pods and KubeSpan", () => {
+    expect(rulesOf("hybrid", collectors)).toEqual(
+      [10, 11].map((host) => [`tcp 2381,9100,9101,${cilium}`, `192.168.1.${host}/32,${pods}`]),
+    );
+  });
+
+  it("are open to the other home nodes where pods work without tunnels", () => {
+    const nodes = "10.0.3.16/32,10.0.3.17/32,10.0.3.18/32";
+    expect(rulesOf("home", {})).toEqual(Array(3).fill([`tcp ${cilium}`, `${nodes},${pods}`]));
+  });
+
+  it("leave a port to the owner's rule, and keep the others closed", () => {
+    const rules = rulesOf("hybrid", { ...collectors, ...ownRule(9100, "tcp") });
+    expect(rules[1]?.[0]).toBe(`tcp 2381,9101,${cilium}`);
+  });
 });
 
 const extra = { name: "extra", site: "home", address: "192.168.1.99" } as const;
@@ -76,9 +109,9 @@ it.each([
   new TalosNode("extra", { cluster, node });
   const rules = (await run.resources())
     .filter(({ type }) => type.endsWith(":ConfigurationApply"))
-    .map(({ inputs }) => /hybrid-vxlan.*?"/.exec(JSON.stringify(inputs))?.[0]);
+    .flatMap(({ inputs }) => JSON.stringify(inputs).match(/hybrid-(vxlan|metrics).*?"/g) ?? []);
   const printed = warn.mock.calls.join();
   warn.mockRestore();
-  expect(rules.map(hostsIn)).toEqual([first, "10,99"]);
+  expect(rules.map(hostsIn)).toEqual([first, first, "10,99", "10,99"]);
   expect(printed.includes("deploy once more")).toBe(first === "10");
 });
