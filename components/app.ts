@@ -272,7 +272,8 @@ function createNetworkPolicy(
     operatorObject(
       `${name}-policy`,
       ciliumPolicy({ name: app.name, namespace: app.name, spec }),
-      opts,
+      // Pods from Git or Helm outlive the application, and must stay isolated.
+      isExternal(app) ? { ...opts, retainOnDelete: true } : opts,
     );
   });
 }

@@ -1,9 +1,14 @@
 import type { MigrationStep, ResourceChange, StoredResource } from "./step";
 import { retainAppNamespaces } from "./steps/retainAppNamespaces";
+import { retainExternalPolicies } from "./steps/retainExternalPolicies";
 import { retainGatewayClassPatch } from "./steps/retainGatewayClassPatch";
 
 /** All steps. None depends on another. */
-export const steps: readonly MigrationStep[] = [retainAppNamespaces, retainGatewayClassPatch];
+export const steps: readonly MigrationStep[] = [
+  retainAppNamespaces,
+  retainGatewayClassPatch,
+  retainExternalPolicies,
+];
 
 /** Environment variable of a Pulumi run whose command runs the steps itself. The program then exports no state for them. */
 export const migratesVariable = "HYBRID_MIGRATES";

@@ -47,6 +47,17 @@ const policyOf = ({ namespace, buckets }: User) => ({
   }),
 });
 
+/** The identity and the access key of the container `keeper`. No namespace has a dot. */
+export const keeperName = "seaweedfs.keeper";
+
+const keeperPolicy = {
+  name: keeperName,
+  document: allowing({
+    Action: ["s3:GetBucketPolicy", "s3:DeleteBucketPolicy"],
+    Resource: ["arn:aws:s3:::*.*"],
+  }),
+};
+
 function roleOf({ namespace, gitlab }: User, audience: string): readonly object[] {
   if (gitlab === undefined) return [];
   const trustPolicy = allowing({
@@ -75,7 +86,7 @@ export function iamConfig(users: readonly User[], url: string | undefined): obje
   return {
     sts: { issuer: "seaweedfs", tokenDuration: "1h", maxSessionLength: "12h" },
     policy: { defaultEffect: "Deny" },
-    policies: users.map(policyOf),
+    policies: [...users.map(policyOf), keeperPolicy],
     ...(url !== undefined && {
       providers: [...issuers].map((issuer) => ({
         name: issuer,

@@ -5,7 +5,7 @@ import type { FeatureComponent } from "../../components/features/context";
 import { digestAnnotation } from "../../components/features/digestAnnotation";
 import { createSecret, generatePassword } from "../../components/features/secrets";
 import type { Requests } from "../../config/model/features/plan";
-import { appUsers, iamConfig, identityOf, usersOf } from "./access";
+import { appUsers, iamConfig, identityOf, keeperName, usersOf } from "./access";
 import { appSecret, urlOf } from "./plan";
 import { endpointVariables, namespace, serverName, serverPods } from "./requests";
 import type { Buckets } from "./schema";
@@ -29,11 +29,16 @@ const component: FeatureComponent<Buckets, Requests["buckets"]> = (context) => {
       .all([stringData.AWS_ACCESS_KEY_ID, stringData.AWS_SECRET_ACCESS_KEY])
       .apply(([id, key]) => identityOf(user, id, key)),
   );
-  const accounts = keys.map(({ user }) => ({ id: user, displayName: user }));
+  const signingKey = generatePassword(context, "signing", 40);
+  identities.push(signingKey.apply((key) => identityOf(keeperName, keeperName, key)));
+  const accounts = [...keys.map(({ user }) => user), keeperName].map((id) => ({
+    id,
+    displayName: id,
+  }));
   const files = {
     "identities.json": pulumi.secret(pulumi.jsonStringify({ identities, accounts })),
     "iam.json": JSON.stringify(iamConfig(users, urlOf(own))),
-    "signing-key": generatePassword(context, "signing", 40),
+    "signing-key": signingKey,
   };
   const volume = volumeOf(own, settings);
   const store = {

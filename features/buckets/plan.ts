@@ -8,7 +8,7 @@ import type { CoreSettings } from "../../config/sections/settings";
 import { appUsers, bucketOf, type User, usersOf } from "./access";
 import { endpointVariables, keyVariables, namespace, serverName, serverPods } from "./requests";
 import { type BucketKey, type Buckets, refusals } from "./schema";
-import { serverObjects } from "./server";
+import { keeperAccount, serverObjects } from "./server";
 import { stagingClaimOf, stagingObjects, volumeOf } from "./volumes";
 
 /** The Secret with the key of an application, in its namespace. */
@@ -51,6 +51,7 @@ export function planBuckets(own: Buckets, core: CoreSettings, requests: Received
     namespaceLabels: { [namespace]: { "pod-security.kubernetes.io/enforce": "restricted" } },
     prerequisites: [
       networkPolicy(users, own, hasBackups),
+      ...keeperAccount,
       ...(hasBackups ? stagingObjects(volume) : []),
     ],
     objects: serverObjects({ ...volume, memoryMiB, buckets, quotas }),

@@ -3,8 +3,11 @@ import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject } from "../../config/model/features/plan";
 import { containerSecurity, nonRootPod } from "../../config/base/kubernetes/containerSecurity";
 import { deploymentObject, kubernetesObject } from "../../config/base/kubernetes/object";
+import { boundRole } from "../../config/base/kubernetes/roles";
 import { secretVariable } from "../../config/base/kubernetes/secretVariable";
 import { onSite } from "../../config/base/kubernetes/siteLabel";
+import { namespaceOf } from "../tenants/requests";
+import { keeperName } from "./access";
 import { type BucketRequest, mostBuckets, namespace, serverName, serverPods } from "./requests";
 import { claimOf, type Volume } from "./volumes";
 
@@ -18,6 +21,32 @@ const keeperSize = size(5, 32, 192);
 const serverSize = (memoryMiB: number): ContainerSize => size(50, memoryMiB, 4 * memoryMiB);
 
 const { labels, port } = serverPods;
+
+const bucketKind = { group: "hybrid.cluster", resource: "buckets" } as const;
+const accountPath = "/var/run/keeper";
+
+/** Only the keeper mounts the token: the server faces the internet. */
+const accountVolume = {
+  name: "account",
+  projected: {
+    sources: [
+      { serviceAccountToken: { path: "token" } },
+      { configMap: { name: "kube-root-ca.crt" } },
+    ],
+  },
+};
+
+/** The account with which the keeper looks for a `Bucket`. */
+export const keeperAccount: readonly PlannedObject[] = [
+  kubernetesObject({
+    apiVersion: "v1",
+    kind: "ServiceAccount",
+    metadata: { name: serverName, namespace },
+  }),
+  ...boundRole({ name: `hybrid-${serverName}` }, { name: serverName, namespace }, [
+    { apiGroups: [bucketKind.group], resources: [bucketKind.resource], verbs: ["get"] },
+  ]),
+];
 
 const storageFlags = [
   "-dir=/data",
@@ -58,10 +87,20 @@ export const shellInServer = (commands: string): readonly string[] => {
 /**
  * Makes the server sync data and metadata before it acknowledges an upload; the rules of the quotas inherit that.
  * Creates the buckets in `BUCKETS`. Then it applies `QUOTAS`, a list of `<prefix>=<GiB>`, every 30 seconds:
- * SeaweedFS has quotas only for single buckets.
+ * SeaweedFS has quotas only for single buckets. It also deletes the policy of each tenant's bucket that has no `Bucket`:
+ * Crossplane runs nothing at a deletion. Only the answer 404 of the API server counts.
  */
 const keeperScript = String.raw`trap exit TERM
 shell() { ${weedShell}; }
+status() { curl -sS -m 20 -o /dev/null -w '%{http_code}' -K - "$@"; }
+policy() {
+  echo "user = ${keeperName}:$WEED_JWT_FILER_SIGNING_KEY" | status -X "$1" --aws-sigv4 aws:amz:us-east-1:s3 \
+    -H "x-amz-content-sha256: UNSIGNED-PAYLOAD" "http://127.0.0.1:${port}/$2?policy="
+}
+declared() {
+  echo "oauth2-bearer = $(cat ${accountPath}/token)" | status --cacert ${accountPath}/ca.crt \
+    "https://$KUBERNETES_SERVICE_HOST:$KUBERNETES_SERVICE_PORT/apis/${bucketKind.group}/v1/namespaces/${namespaceOf("$1")}/${bucketKind.resource}/$2"
+}
 until echo "fs.configure -apply -locationPrefix=/buckets/ -fsync" | shell; do sleep 2; done
 for bucket in $BUCKETS; do
   until echo s3.bucket.list | shell | grep -q "^  $bucket[[:space:]]"; do
@@ -70,7 +109,12 @@ for bucket in $BUCKETS; do
 done
 touch /tmp/ready
 while :; do
-  if [ -n "$QUOTAS" ] && list=$(echo s3.bucket.list | shell); then
+  list=$(echo s3.bucket.list | shell) || list=
+  echo "$list" | awk '$2 ~ /^size:/ && sub(/\./, " ", $1) { print $1 }' | while read -r tenant name; do
+    [ "$(policy GET "$tenant.$name")" = 200 ] && [ "$(declared "$tenant" "$name")" = 404 ] &&
+      echo "$tenant.$name has no Bucket. Deleting its policy: $(policy DELETE "$tenant.$name")"
+  done
+  if [ -n "$QUOTAS" ] && [ -n "$list" ]; then
     wanted=$(echo "$list" | awk -v quotas="$QUOTAS" '
       $3 ~ /^logical:/ && $2 != "size:0" { sub(/\..*/, ".", $1); bytes[$1] += substr($3, 9); count[$1]++ }
       END {
@@ -141,15 +185,20 @@ function podOf({ site, memoryMiB, buckets, quotas }: Server) {
       timeoutSeconds: 10,
       failureThreshold: 200,
     },
-    volumeMounts: [tmp],
+    volumeMounts: [tmp, { name: accountVolume.name, mountPath: accountPath, readOnly: true }],
   };
   return {
     nodeSelector: onSite(site),
+    serviceAccountName: serverName,
     automountServiceAccountToken: false,
     enableServiceLinks: false,
     securityContext: podSecurity,
     containers: [server, keeper],
-    volumes: [...dataVolumes, { name: "config", secret: { secretName: configSecret } }],
+    volumes: [
+      ...dataVolumes,
+      { name: "config", secret: { secretName: configSecret } },
+      accountVolume,
+    ],
   };
 }
 

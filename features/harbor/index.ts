@@ -4,6 +4,7 @@ import { lazy } from "../../config/model/features/lazy";
 import { postgres } from "../postgres";
 import { harborChart } from "./chart";
 import { checkHarbor } from "./check";
+import { harborConsequences } from "./consequences";
 import { planHarbor } from "./plan";
 import { type Harbor, harborSchema, refusals } from "./schema";
 
@@ -22,4 +23,5 @@ export const harbor: Feature<Harbor> = {
   },
   check: lazy(() => checkHarbor),
   plan: lazy(() => planHarbor),
+  consequences: lazy(() => harborConsequences),
 };

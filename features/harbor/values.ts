@@ -1,9 +1,13 @@
-import type { ChartValues } from "../../catalog/chart";
+import { type ChartValues, size } from "../../catalog/chart";
+import { resourcesOf } from "../../catalog/values";
+import { nonRootPod, strictContainer } from "../../config/base/kubernetes/containerSecurity";
+import { secretVariable } from "../../config/base/kubernetes/secretVariable";
 import { backupMark } from "../../config/model/cluster/claimBackups";
 import { keyNumberOf } from "../../config/sections/keyNumbers";
 import type { CoreSettings, Site } from "../../config/sections/settings";
 import { onSite } from "../../config/base/kubernetes/siteLabel";
 import type { Login } from "../login/requests";
+import { images as postgresImages } from "../postgres/chart";
 import { connectionOf, type DatabaseRequest, databaseSecret } from "../postgres/requests";
 import { imageTag, namespace, rootsSecret, secretName } from "./chart";
 import type { Harbor } from "./schema";
@@ -52,6 +56,35 @@ function loginVariables(login: Login): readonly object[] {
     { name: "CONFIG_OVERWRITE_JSON", value: `{"oidc_client_secret":"$(CLIENT_SECRET)",${fields}` },
   ];
 }
+
+/**
+ * Harbor keeps the settings of `loginVariables` in its database, and a restore brings them back. A login that the owner
+ * has set up in Harbor stays. So does `auth_mode`, which Harbor cannot set again once it has users; `admin` logs in with any.
+ */
+const forgetLogin = `DO $body$ BEGIN
+  DELETE FROM properties WHERE k LIKE 'oidc%' AND 3 = (SELECT count(*) FROM properties WHERE (k, v) IN
+    (('oidc_name', 'Login'), ('oidc_client_id', 'harbor'), ('project_creation_restriction', 'adminonly')));
+EXCEPTION WHEN undefined_table THEN NULL;
+END $body$`;
+
+/** `CONFIG_OVERWRITE_JSON` cannot do it, because it makes the whole configuration read-only. */
+const loginRemoval = {
+  name: "forget-login",
+  image: postgresImages.postgres,
+  command: ["psql", "--no-psqlrc", "--command", forgetLogin],
+  env: [
+    ...Object.entries({
+      PGHOST: "host",
+      PGPORT: "port",
+      PGDATABASE: "database",
+      PGUSER: "username",
+      PGPASSWORD: "password",
+    }).map(([name, key]) => secretVariable(name, { name: databaseSecret, key })),
+    { name: "PGSSLMODE", value: "require" },
+  ],
+  resources: resourcesOf(size(5, 16, 64)),
+  securityContext: { ...nonRootPod(10_000), ...strictContainer() },
+};
 
 export function harborValues(
   own: Harbor & { readonly sizeGiB: number; readonly storageClass: string },
@@ -106,7 +139,7 @@ export function harborValues(
       ...image("harbor-core"),
       podAnnotations: { ...podAnnotations, "reloader.stakater.com/auto": "true" },
       existingSecret: secretName,
-      ...(login && { extraEnvVars: loginVariables(login) }),
+      ...(login ? { extraEnvVars: loginVariables(login) } : { initContainers: [loginRemoval] }),
     },
     jobservice: {
       ...placed,

@@ -35,8 +35,9 @@ const isFormerPrometheus = ({ urn }: Step): boolean =>
   /:Deployment::.*-monitoring\/prometheus$/.test(urn);
 
 /** The program writes them anew from the stack file, and the provider replaces a Secret at each change. */
-const isMonitoringConfiguration = ({ urn, op }: Step): boolean =>
-  op === "replace" && /:Secret::.*-monitoring-(alertmanager|prometheus-additions)$/.test(urn);
+const isConfiguration = ({ urn, op }: Step): boolean =>
+  op === "replace" &&
+  /:Secret::.*-(monitoring-(alertmanager|prometheus-additions)|seaweedfs-config)$/.test(urn);
 
 /** One line for each resource that the program would replace or delete, with the cause. */
 const losses = (steps: readonly Step[]): readonly string[] =>
@@ -127,8 +128,7 @@ describe.each(recordedReleases)("a cluster that %s deployed, with no talosVersio
 
   it("keeps every resource that holds data, an identity, an address or a machine", () => {
     const steps = preview.steps.filter(
-      (step) =>
-        !hasBucketKey(step) && !isFormerPrometheus(step) && !isMonitoringConfiguration(step),
+      (step) => !hasBucketKey(step) && !isFormerPrometheus(step) && !isConfiguration(step),
     );
     expect(losses(steps)).toEqual([]);
   });

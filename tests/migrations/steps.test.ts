@@ -45,7 +45,7 @@ class Backend {
 
 const stateOf = (release: string): string => recordedText(release, "state.json");
 const dueIn = (text: string) => dueSteps(parseState(text).deployment.resources);
-const withDueSteps = ["3ec78f5-apps", "50898b88", "50898b88-machine", "f328bef9", "f4e3235"];
+const withDueSteps = ["3ec78f5-apps", "50898b88", "50898b88-machine", "f328bef9", "f4e3235", "09aa349a", "2984b9e6", "b0135dea", "fe4f3618"];
 
 describe.each(releasesWith("state.json"))("the state of %s", (release) => {
   it("migrates once, after a copy, and changes nothing but 'retainOnDelete'", async () => {
@@ -66,7 +66,7 @@ describe.each(releasesWith("state.json"))("the state of %s", (release) => {
     expect(positionOf(parseState(after))).toEqual(positionOf(parseState(before)));
 
     const [old, migrated] = [before, after].map((text) => parseState(text).deployment.resources);
-    const mustStay = /App\$kubernetes:core\/v1:Namespace::|:GatewayClassPatch::/;
+    const mustStay = /App\$kubernetes:core\/v1:Namespace::|:GatewayClassPatch::|-app-wiki-policy$/;
     expect(migrated?.filter(({ retainOnDelete }) => retainOnDelete).map(({ urn }) => urn)).toEqual(
       old
         ?.filter(({ urn, retainOnDelete }) => retainOnDelete === true || mustStay.test(urn))
@@ -86,7 +86,7 @@ describe("the migration", () => {
 
   it("starts no Pulumi for a known state that is current", async () => {
     const backend = new Backend(old);
-    await backend.migrate(parseState(stateOf("09aa349a")).deployment.resources);
+    await backend.migrate(parseState(stateOf("09aa349a-machine")).deployment.resources);
     expect(backend.calls).toEqual([]);
   });
 

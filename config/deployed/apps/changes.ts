@@ -238,9 +238,7 @@ function whatStays(app: DeployedApp): readonly string[] {
     ...(volumes.length > 0 ? [`volumes ${listed(volumes)}${billing(volumes)}`] : []),
     ...storesOf(services).map((store) => `its ${store}`),
     ...(backedUp.length > 0 ? ["the backups of its volumes, without new ones"] : []),
-    ...(hasExternalPods
-      ? ["the pods and volumes from Git or Helm, without network policy and login"]
-      : []),
+    ...(hasExternalPods ? ["the pods and volumes from Git or Helm, and their network policy"] : []),
   ];
   const when = hasExternalPods ? "remove the pods there, then run" : "run";
   return [

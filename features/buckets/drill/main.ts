@@ -1,17 +1,20 @@
 import { randomBytes } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
 import { attempt } from "../../../drills/grounds/daemons/command";
 import { runInside } from "../../../drills/grounds/daemons/inside";
 import { missingPrerequisites } from "../../../drills/grounds/daemons/prerequisites";
 import { type DaemonStage, runDrills } from "../../../drills/grounds/daemons/run";
 import type { Drill } from "../../../drills/harness/drill";
+import { keeperName } from "../access";
+import { startCluster } from "./cluster";
 import { boot, key, prepare, url } from "./pod";
 
 /* `node start.js features/buckets/drill/main.ts`. Exit code 0: passed; 1: failed; 3: a prerequisite is missing. */
 
 /** A signed GET, or a PUT of `content`. */
-function request(path: string, content?: string) {
+function request(path: string, content?: string, user = key) {
   const args = [
-    ["-fsS", "--noproxy", "*", "--aws-sigv4", "aws:amz:us-east-1:s3", "-u", `${key}:${key}`],
+    ["-fsS", "--noproxy", "*", "--aws-sigv4", "aws:amz:us-east-1:s3", "-u", `${user}:${key}`],
     [
       "-H",
       "x-amz-content-sha256: UNSIGNED-PAYLOAD",
@@ -27,7 +30,6 @@ const powerFailure: Drill<DaemonStage> = {
   name: "power failure",
   description: "the uploads of an application, and of a tenant with a quota, are on the disk",
   run: async (context) => {
-    await prepare();
     const cutPower = await boot();
     context.check("a tenant's bucket", (await request("/alice.site", "")).stderr, "");
     // The largest has several chunks.
@@ -40,7 +42,7 @@ const powerFailure: Drill<DaemonStage> = {
       context.check(`upload of ${path}`, (await request(path, content)).stderr, "");
     }
     await cutPower();
-    await boot();
+    const stop = await boot();
     for (const [path, content] of objects) {
       const isIntact = async () => {
         const { stdout, stderr } = await request(path);
@@ -49,18 +51,57 @@ const powerFailure: Drill<DaemonStage> = {
       await context.eventually(`${path} afterwards`, true, isIntact, 30);
     }
     context.check("a new upload", (await request("/app-wiki/new", "text")).stderr, "");
+    await stop();
+  },
+};
+
+const publicRead = (bucket: string): string =>
+  JSON.stringify({
+    Version: "2012-10-17",
+    Statement: [{ Effect: "Allow", Principal: "*", Action: "s3:GetObject", Resource: `arn:aws:s3:::${bucket}/*` }],
+  });
+
+const removal: Drill<DaemonStage> = {
+  name: "removal",
+  description: "a public bucket becomes private when its Bucket is deleted, and keeps its data",
+  run: async (context) => {
+    const kubectl = await startCluster(["deleted", "kept"]);
+    await boot();
+    const buckets = ["alice.deleted", "alice.kept", "app-wiki"];
+    for (const bucket of buckets) {
+      await request(`/${bucket}`, "");
+      await request(`/${bucket}/page`, "text");
+      await request(`/${bucket}?policy=`, publicRead(bucket));
+    }
+    const strangers = (): Promise<number[]> =>
+      Promise.all(buckets.map(async (bucket) => (await fetch(`${url}/${bucket}/page`)).status));
+    await context.eventually("strangers read all three", [200, 200, 200], strangers);
+
+    await kubectl("delete clusterrolebinding hybrid-seaweedfs");
+    await kubectl("-n tenant-alice delete bucket deleted");
+    await sleep(35_000);
+    context.check("while the API server refuses the keeper", await strangers(), [200, 200, 200]);
+    await kubectl("create clusterrolebinding again --clusterrole=hybrid-seaweedfs --serviceaccount=seaweedfs:seaweedfs");
+    await context.eventually("only the deleted one closes", [403, 200, 200], strangers, 120);
+    context.check("its key still reads it", (await request("/alice.deleted/page")).stdout, "text");
+    const ofKeeper = await request("/alice.deleted/page", undefined, keeperName);
+    context.check("the keeper's key does not", /403/.test(ofKeeper.stderr), true);
+
+    await kubectl("delete customresourcedefinition buckets.hybrid.cluster");
+    await context.eventually("without self-service", [403, 403, 200], strangers, 120);
   },
 };
 
 const missing = (): readonly string[] => [
   ...(process.getuid?.() === 0 ? [] : ["loop devices: only root can mount them; run as root"]),
   ...missingPrerequisites({
-    programs: ["weed"],
+    programs: ["weed", "kube-apiserver", "kubectl"],
     commands: { curl: "curl", "mkfs.ext4": "e2fsprogs", xfs_io: "xfsprogs" },
     devices: ["/dev/loop-control"],
   }),
 ];
 
-runInside(__filename, missing, () =>
-  runDrills({ signal: new AbortController().signal }, [powerFailure]),
-);
+runInside(__filename, missing, async () => {
+  await prepare();
+  return runDrills({ signal: new AbortController().signal }, [powerFailure, removal]);
+});

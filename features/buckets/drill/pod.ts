@@ -12,7 +12,7 @@ import {
 import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
 import { run, waitFor } from "../../../drills/grounds/daemons/command";
 import { programOf, searchPath } from "../../../drills/grounds/daemons/prerequisites";
-import { iamConfig, identityOf } from "../access";
+import { iamConfig, identityOf, keeperName } from "../access";
 import { serverPods } from "../requests";
 import { serverObjects } from "../server";
 
@@ -33,12 +33,13 @@ const containers = serverObjects({
 }).flatMap((one) => objectsAt(one as JsonObject, "spec", "template", "spec", "containers"));
 
 export async function prepare(): Promise<void> {
-  for (const one of ["bin", "data", "etc/s3", "tmp"])
+  for (const one of ["bin", "data", "etc/s3", "tmp", "var/run/keeper"])
     mkdirSync(`${directory}/${one}`, { recursive: true });
   // The pod's own /tmp hides a checkout below /tmp.
   copyFileSync(programOf("weed"), `${directory}/bin/weed`);
+  const identities = [identityOf("drill", key, key), identityOf(keeperName, keeperName, key)];
   const files = {
-    "etc/s3/identities.json": JSON.stringify({ identities: [identityOf("drill", key, key)] }),
+    "etc/s3/identities.json": JSON.stringify({ identities }),
     "etc/s3/iam.json": JSON.stringify(iamConfig([{ namespace: "drill", buckets: "*" }], undefined)),
     // As in the image.
     "filer.toml": `[leveldb2]\nenabled = true\ndir = "${volume}/filerldb2"\n`,
@@ -47,14 +48,24 @@ export async function prepare(): Promise<void> {
   await run("mkfs.ext4", [disk, "2G"]);
 }
 
+/** The variables with which a pod finds the API server. */
+const apiServer: Record<string, string> = {};
+
+/** Gives the keeper its account, as the kubelet does. */
+export function mountAccount(server: URL, files: Readonly<Record<"token" | "ca.crt", string>>): void {
+  apiServer["KUBERNETES_SERVICE_HOST"] = server.hostname;
+  apiServer["KUBERNETES_SERVICE_PORT"] = server.port;
+  for (const [file, text] of Object.entries(files)) writeFileSync(`${directory}/var/run/keeper/${file}`, text);
+}
+
 function start(container: JsonObject, output: number) {
   const command = (container["command"] as string[]).map((one) =>
-    one.replaceAll(/\/(data|etc\/s3)\b/g, `${directory}$&`),
+    one.replaceAll(/\/(data|etc\/s3|var\/run\/keeper)\b/g, `${directory}$&`),
   );
   const variables = objectsAt(container, "env").map(
     (one) => [textAt(one, "name"), textAt(one, "value") || key] as const,
   );
-  const env = { ...Object.fromEntries(variables), PATH: `${directory}/bin:${searchPath}` };
+  const env = { ...Object.fromEntries(variables), ...apiServer, PATH: `${directory}/bin:${searchPath}` };
   // The server has its sockets in /tmp.
   const withTmp = ["--mount", "sh", "-c", 'mount --bind tmp /tmp && exec "$@"', "sh"];
   return spawn("unshare", [...withTmp, ...command], {

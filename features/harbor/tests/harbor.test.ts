@@ -1,3 +1,7 @@
+import { execFileSync } from "node:child_process";
+import { globSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
 import { registryMirrors } from "../../../components/talos/registries";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
 import { deriveText } from "../../../config/base/secrets/derive";
@@ -64,7 +68,7 @@ it("gives each of its containers the same release, and the cache the image of Va
   const images = harborChart.workloads
     .flatMap(({ containers }) => containers)
     .map(({ resources = "" }) => resources.replace(/resources$/, "image").split("."));
-  expect(images.map((path) => textAt(values, ...path, "tag"))).toEqual(Array(8).fill(imageTag));
+  expect(images.map((keys) => textAt(values, ...keys, "tag"))).toEqual(Array(8).fill(imageTag));
   expect(textAt(values, "redis", "internal", "image", "repository")).toMatch(/valkey-photon$/);
 });
 
@@ -166,5 +170,43 @@ describe("with the login", () => {
     );
     expect(stored).toEqual([escaped, escaped, raw]);
     expect(await packViolations(sections, requests)).toEqual([]);
+  });
+});
+
+describe("without the login", () => {
+  const provider = { issuer: "https://sso.example.net/realms/main" };
+  const withLogin = () => valuesOf(settingsWith({}, { login: { provider } }));
+  const [initdb] = globSync("/usr/lib/postgresql/*/bin/initdb");
+
+  /** Runs the init container against a new server, before and after Harbor has stored these settings. */
+  function keysAfter(stored: JsonObject): readonly string[] {
+    const [container] = objectsAt(valuesOf(settingsWith()), "core", "initContainers");
+    const user = process.getuid?.() === 0 ? "setpriv --reuid 65534 --regid 65534 --clear-groups" : "";
+    const programs = `${user} ${path.dirname(initdb ?? "")}`;
+    const script = `chmod 777 .
+export PGHOST="$PWD" PGUSER=harbor PGDATABASE=postgres
+${programs}/initdb --no-sync --auth trust --username harbor data >/dev/null
+${programs}/pg_ctl start --silent --pgdata data --log log --options "-h '' -k $PWD"
+trap '${programs}/pg_ctl stop --silent --pgdata data --mode immediate' EXIT
+"$@" >/dev/null
+psql -qc "CREATE TABLE properties AS SELECT key k, value v FROM json_each_text('$STORED')"
+"$@" >/dev/null
+psql -Atc 'SELECT k FROM properties ORDER BY k'`;
+    const cwd = mkdtempSync(path.join(tmpdir(), "harbor-"));
+    const env = { PATH: process.env["PATH"], STORED: JSON.stringify(stored) };
+    try {
+      const args = ["-ec", script, "sh", ...(container?.["command"] as string[])];
+      return execFileSync("/bin/sh", args, { cwd, env, encoding: "utf8" }).trim().split("\n");
+    } finally {
+      rmSync(cwd, { recursive: true });
+    }
+  }
+
+  (initdb === undefined ? it.skip : it)("deletes the settings of the login, and keeps one that the owner has set up", () => {
+    const variable = objectsAt(withLogin(), "core", "extraEnvVars").at(-1);
+    const stored = JSON.parse(textAt(variable, "value")) as JsonObject;
+    expect(keysAfter(stored)).toEqual(["auth_mode", "project_creation_restriction"]);
+    expect(keysAfter({ ...stored, oidc_name: "Keycloak" })).toContain("oidc_endpoint");
+    expect(objectsAt(withLogin(), "core", "initContainers")).toEqual([]);
   });
 });

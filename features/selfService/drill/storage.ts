@@ -185,7 +185,10 @@ async function lifecycle(context: Context, server: Server, key: Key): Promise<vo
   await alice("apply -f -", objectOf("Bucket", "portfolio"));
   await context.eventually("a bucket that is no longer public", 403, () => server.anonymous(page));
   await becomesReadyAs(context, "alice", "bucket/portfolio");
+  await alice("apply -f -", objectOf("Bucket", "portfolio", { public: true }));
+  await context.eventually("and public again", 200, () => server.anonymous(page));
   await alice("delete bucket/portfolio");
+  await context.eventually("a deleted Bucket is private", 403, () => server.anonymous(page));
   await context.eventually("a deleted Bucket leaves no object", "", () =>
     alice("get secrets,jobs,deployments,httproutes,services -o=name").then(
       (names) => names.match(/.*bucket-.*/g)?.join(" ") ?? "",

@@ -41,6 +41,7 @@ const awsCli: Image = { name: "lab.hybrid.cluster/aws-cli:1", pypi: ["awscli"] }
 export const bucketImages: readonly Image[] = [
   {
     name: seaweedFs,
+    debian: ["curl"],
     files: { "/usr/bin/weed": programOf("weed") },
     texts: { "/etc/seaweedfs/filer.toml": '[leveldb2]\nenabled = true\ndir = "/data/filerldb2"\n' },
   },
