@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { featureListOf } from "../../model/apps/inCode";
 import { backupWarnings } from "./backupChanges";
 import { exposedKeyWarnings } from "../../../migrations/state/exposedKey";
+import { closedAccessWarnings } from "../../../migrations/state/openAccess";
 import { ConfigError } from "../../problems/configError";
 import { switchedOffNotes } from "../state/features";
 import type { JsonObject } from "../../base/json";
@@ -77,6 +78,7 @@ export async function checkedFixedSettings(
     ...switchedOffNotes(settings, resources),
     ...backupWarnings(settings, resources),
     ...exposedKeyWarnings(resources),
+    ...closedAccessWarnings(settings, resources),
     ...(settings.features ?? []).flatMap(
       ({ key, own }) =>
         featureListOf(settings)[key]?.consequences?.(own, settings, resources) ?? [],
