@@ -40,31 +40,28 @@ function webVariables(facts: EntryFacts): Record<string, string> {
 }
 
 /**
- * Only administrators see a model until one of them shares it. A model that has settings keeps them. The script signs
- * its own token, because the password of the administrator can have changed.
+ * Only administrators see a model until one of them shares it. A model that has settings keeps them. The script waits for
+ * the migrations, and then writes to the database, because the password of the administrator can have changed.
  */
 const shareModels = `python3 - <<'EOF'
-import os, time, urllib.request
-url = "http://127.0.0.1:" + os.environ.get("PORT", "8080")
-urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url + "/health")
-import jwt, requests, sqlalchemy
-from open_webui.env import DATABASE_URL, WEBUI_SECRET_KEY
-with sqlalchemy.create_engine(DATABASE_URL).connect() as database:
-    admin = database.exec_driver_sql("""SELECT id FROM "user" WHERE role = 'admin' ORDER BY created_at""").scalar()
-    known = database.exec_driver_sql("SELECT id FROM model").scalars().all()
-api = requests.Session()
-api.trust_env = False
-api.headers["Authorization"] = "Bearer " + jwt.encode({"id": admin, "exp": time.time() + 300}, WEBUI_SECRET_KEY)
-everybody = [{"principal_type": "user", "principal_id": "*", "permission": "read"}]
-for model in set(os.environ["SHARED_MODELS"].split()).difference(known):
-    form = {"id": model, "name": model, "meta": {}, "params": {}, "access_grants": everybody}
-    api.post(url + "/api/v1/models/create", json=form, timeout=60).raise_for_status()
+import asyncio, os, urllib.request
+urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://127.0.0.1:{os.environ.get('PORT', 8080)}/health")
+from open_webui.models.models import ModelForm, Models
+from open_webui.models.users import Users
+async def share():
+    admin = await Users.get_super_admin_user()
+    everybody = [{"principal_type": "user", "principal_id": "*", "permission": "read"}]
+    for name in os.environ["SHARED_MODELS"].split():
+        form = ModelForm(id=name, name=name, meta={}, params={}, access_grants=everybody)
+        assert await Models.get_model_by_id(name) or await Models.insert_new_model(form, admin.id)
+asyncio.run(share())
+os._exit(0)
 EOF`;
 
 const sharing = (models: readonly string[]) => ({
   ...connector(shareModels, {}),
   env: { SHARED_MODELS: models.toSorted().join(" ") },
-  memoryLimitMiB: 256,
+  memoryLimitMiB: 512,
 });
 
 /** With a database and a bucket, its directory has only caches. */

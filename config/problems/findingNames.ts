@@ -29,8 +29,8 @@ export const findingNames = [
   "sealing-certificate-has-its-key",
   "shares-are-nfs-exports",
   "shares-are-not-served",
-  "vpns-are-not-bypassed",
   "subscriptions-have-their-own-path",
+  "vpns-are-not-bypassed",
 ] as const;
 
 export type FindingName = (typeof findingNames)[number];

@@ -1,5 +1,5 @@
 import { externalSecretsValues } from "../../components/secrets/chartValues";
-import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../config/base/json";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../config/base/json";
 import { appsIn } from "../../config/model/apps/resolved";
 import { parseSettings } from "../../config/stackSettings";
 import { validate } from "../../config/validate";
@@ -19,14 +19,16 @@ import { recordedText } from "../support/recordedState";
 
 const shop = { name: "shop", image: "example.org/shop:1", site: "home", port: 8080 };
 const published = { ...shop, hostname: "shop.example.org" };
-const stackWith = (sections: Sections) => settingsWith(features, { nodes, sharedStorage, ...sections });
+const stackWith = (sections: Sections) =>
+  settingsWith(features, { nodes, sharedStorage, ...sections });
 
 it("adds no right to write External Secrets or Flux to the roles edit and admin", () => {
-  expect(valueAt(externalSecretsValues() as Json, "rbac")).toEqual({
+  expect(externalSecretsValues().rbac).toEqual({
     aggregateToEdit: false,
     aggregateToAdmin: false,
   });
-  const [gitops] = stackWith({ gitops: { url: "https://git.example.org/me/c.git" } }).features ?? [];
+  const [gitops] =
+    stackWith({ gitops: { url: "https://git.example.org/me/c.git" } }).features ?? [];
   expect(gitops?.plan.releases?.[0]?.values).toMatchObject({ rbac: { createAggregation: false } });
 });
 
@@ -72,7 +74,9 @@ it("Open WebUI shares the models of the stack file, and none of the owner's API"
 describe("the route of an application", () => {
   /** Those of these paths that a rule without a backend gets. Envoy matches an expression against the whole path. */
   async function closedAmong(keys: object, paths: readonly string[]): Promise<readonly string[]> {
-    const objects = await recordApps(stackWith({ monitoring: {}, apps: [{ ...published, ...keys }] }));
+    const objects = await recordApps(
+      stackWith({ monitoring: {}, apps: [{ ...published, ...keys }] }),
+    );
     const expressions = objects
       .filter(({ kind }) => kind === "HTTPRoute")
       .flatMap((route) => objectsAt(route, "spec", "rules"))
@@ -83,7 +87,10 @@ describe("the route of an application", () => {
   }
 
   it("closes each spelling of its metrics, and no other path", async () => {
-    const closed = "/metrics /metrics/ /METRICS //metrics /%6detrics /%2Fmetrics /a/../metrics /a/%2e%2e;/metrics /metrics;a /metrics.json".split(" ");
+    const closed =
+      "/metrics /metrics/ /METRICS //metrics /%6detrics /%2Fmetrics /a/../metrics /a/%2e%2e;/metrics /metrics;a /metrics.json".split(
+        " ",
+      );
     const open = "/ /metrics2 /a/metrics /my%20file%C3%A4 /api/a%2Fb /.well-known/a".split(" ");
     expect(await closedAmong({ metrics: "/metrics" }, [...closed, ...open])).toEqual(closed);
   });
@@ -111,20 +118,34 @@ describe("the route of an application", () => {
     const sections = { ...exampleInput("hybrid"), apps: [app] };
     const { requests } = await recordStack(sections, features);
     expect(JSON.stringify(requests)).toContain("RegularExpression");
-    expect(JSON.stringify(await packViolations(sections, requests, { withAdvice: true }))).not.toContain("expression");
+    expect(
+      JSON.stringify(await packViolations(sections, requests, { withAdvice: true })),
+    ).not.toContain("expression");
   });
 });
 
 it.each<[string, Sections, string | undefined]>([
-  ["a subscription at / with a host name", { apps: [{ ...published, subscribe: ["paid"] }] }, "subscriptions-have-their-own-path"],
+  [
+    "a subscription at / with a host name",
+    { apps: [{ ...published, subscribe: ["paid"] }] },
+    "subscriptions-have-their-own-path",
+  ],
   ["a subscription at / without one", { apps: [{ ...shop, subscribe: ["paid"] }] }, undefined],
   ...[2381, 2383, 9964, 2384].flatMap((port): [string, Sections, string | undefined][] => {
     const name = port === 2384 ? undefined : "cluster-ports-are-closed";
     const network = exampleInput("hybrid")["network"] as object;
-    const publishedPorts = [80, 443, port].map((number) => ({ protocol: "tcp", port: number, description: "web" }));
+    const publishedPorts = [80, 443, port].map((number) => ({
+      protocol: "tcp",
+      port: number,
+      description: "web",
+    }));
     return [
       [`the published port ${port}`, { network: { ...network, publishedPorts } }, name],
-      [`an application on port ${port}`, { apps: [{ ...shop, ports: [{ port, publish: true }] }] }, name],
+      [
+        `an application on port ${port}`,
+        { apps: [{ ...shop, ports: [{ port, publish: true }] }] },
+        name,
+      ],
     ];
   }),
 ])("%s has the finding that stops only a deployment: %#", (_title, sections, name) => {
@@ -134,29 +155,53 @@ it.each<[string, Sections, string | undefined]>([
 
 it("keeps the network policy only of pods that outlive their application", async () => {
   const wiki = { name: "wiki", workloads: "external", site: "home", port: 3000 };
-  const { requests } = await recordStack({ ...exampleInput("hybrid"), apps: [wiki, shop] }, features);
+  const { requests } = await recordStack(
+    { ...exampleInput("hybrid"), apps: [wiki, shop] },
+    features,
+  );
   const policies = requests.filter(({ name }) => /-app-(wiki|shop)-policy$/.test(name));
-  expect(policies.map(({ name, options }) => [name, options?.retainOnDelete]).sort()).toEqual([["hybrid-app-shop-policy", false], ["hybrid-app-wiki-policy", true]]);
+  expect(policies.map(({ name, options }) => [name, options?.retainOnDelete]).sort()).toEqual([
+    ["hybrid-app-shop-policy", false],
+    ["hybrid-app-wiki-policy", true],
+  ]);
 });
 
 describe("the plan of an update", () => {
   const release = "09aa349a";
-  const stored = objectsAt(JSON.parse(recordedText(release, "state.json")) as Json, "deployment", "resources");
+  const stored = objectsAt(
+    JSON.parse(recordedText(release, "state.json")) as Json,
+    "deployment",
+    "resources",
+  );
   const resources: JsonObject = Object.fromEntries(stored.map((one) => [textAt(one, "urn"), one]));
 
   function warningsOf(edit = (text: string) => text, state = resources): readonly string[] {
     const file = edit(recordedText(release, "Pulumi.prod.yaml"));
-    const settings = parseSettings(file, "prod", () => undefined, undefined, features, () => stored);
+    const settings = parseSettings(
+      file,
+      "prod",
+      () => undefined,
+      undefined,
+      features,
+      () => stored,
+    );
     return [
       ...closedAccessWarnings(settings, state),
-      ...(settings.features ?? []).flatMap(({ key, own }) => features[key]?.consequences?.(own, settings, state) ?? []),
+      ...(settings.features ?? []).flatMap(
+        ({ key, own }) => features[key]?.consequences?.(own, settings, state) ?? [],
+      ),
     ];
   }
   const added = (...args: Parameters<typeof warningsOf>): readonly string[] =>
     warningsOf(...args).filter((text) => !warningsOf().includes(text));
 
   it("names what the cluster closes, and nothing for a new cluster", () => {
-    expect(warningsOf().map((text) => text.split(":")[1])).toEqual(["vault", "gitops", "nodes", "selfService"]);
+    expect(warningsOf().map((text) => text.split(":")[1])).toEqual([
+      "vault",
+      "gitops",
+      "nodes",
+      "selfService",
+    ]);
     expect(warningsOf(undefined, {})).toEqual([]);
   });
 
@@ -166,7 +211,9 @@ describe("the plan of an update", () => {
         .replace("use: syncthing", "name: syncthing\n      use: sonarr")
         .replace(/^ {4}people:\n/m, "$&      - { username: carol, email: carol@example.org }\n");
     expect(added(edit)).toEqual([
-      expect.stringMatching(/'syncthing' no longer admits the group users \(carol.*\[admins, users\]/),
+      expect.stringMatching(
+        /'syncthing' no longer admits the group users \(carol.*\[admins, users\]/,
+      ),
     ]);
   });
 
@@ -183,7 +230,9 @@ describe("the plan of an update", () => {
     const settings = stackWith({ apps: [{ use, hostname: "app.example.org" }] });
     const warningsFor = (outputs: Json = null) =>
       closedAccessWarnings(settings, { "hybrid:app:App$apps/v1:Deployment::a": { outputs } });
-    expect(warningsFor({ metadata: { namespace: use }, spec })).toEqual([expect.stringContaining(text)]);
+    expect(warningsFor({ metadata: { namespace: use }, spec })).toEqual([
+      expect.stringContaining(text),
+    ]);
     const today = (await recordApps(settings)).find(({ kind }) => kind === "Deployment");
     expect(warningsFor(today)).toEqual([]);
   });

@@ -372,7 +372,11 @@ describe("ClusterSecretStores", () => {
 
   it("let labelled namespaces read, and only the namespace inference write", () => {
     expect(ofKind("ClusterSecretStore").map(({ inputs }) => inputs["spec"])).toMatchObject([
-      { conditions: [{ namespaceSelector: { matchLabels: { "hybrid.cluster/reads-secrets": "true" } } }] },
+      {
+        conditions: [
+          { namespaceSelector: { matchLabels: { "hybrid.cluster/reads-secrets": "true" } } },
+        ],
+      },
       { conditions: [{ namespaces: [inferenceNamespace] }] },
     ]);
   });

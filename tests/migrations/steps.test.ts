@@ -45,7 +45,17 @@ class Backend {
 
 const stateOf = (release: string): string => recordedText(release, "state.json");
 const dueIn = (text: string) => dueSteps(parseState(text).deployment.resources);
-const withDueSteps = ["3ec78f5-apps", "50898b88", "50898b88-machine", "f328bef9", "f4e3235", "09aa349a", "2984b9e6", "b0135dea", "fe4f3618"];
+const withDueSteps = [
+  "3ec78f5-apps",
+  "50898b88",
+  "50898b88-machine",
+  "f328bef9",
+  "f4e3235",
+  "09aa349a",
+  "2984b9e6",
+  "b0135dea",
+  "fe4f3618",
+];
 
 describe.each(releasesWith("state.json"))("the state of %s", (release) => {
   it("migrates once, after a copy, and changes nothing but 'retainOnDelete'", async () => {

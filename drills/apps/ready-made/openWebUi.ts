@@ -11,7 +11,14 @@ import {
   stop,
   versionOf,
 } from "../../grounds/realNode/ready-made/deployment";
-import { answerIn, model, modelServerImages, question, sectionsWith, withModelServer } from "./modelServer";
+import {
+  answerIn,
+  model,
+  modelServerImages,
+  question,
+  sectionsWith,
+  withModelServer,
+} from "./modelServer";
 import { postgresImage, query } from "../../grounds/realNode/ready-made/postgres";
 import { type Person, Provider } from "../../grounds/realNode/ready-made/provider";
 import { bearer, Visitor } from "../../grounds/realNode/ready-made/visitor";
@@ -79,7 +86,11 @@ async function checkLogin(context: Context, provider: Provider): Promise<void> {
 
   const bob = await logIn(context, provider, { name: "bob", groups: ["admins"] });
   const own = { id: "bobs", name: "bobs", base_model_id: model, meta: {}, params: {} };
-  context.check("he creates a model", await bob.browser.statusOf("/api/v1/models/create", { body: own }), 200);
+  context.check(
+    "he creates a model",
+    await bob.browser.statusOf("/api/v1/models/create", { body: own }),
+    200,
+  );
   await context.eventually("her models", [model], async () =>
     objectsAt((await browser.send("/api/models?refresh=true")).json(), "data").map(({ id }) => id),
   );

@@ -200,25 +200,40 @@ const outage: Drill<KeyStage> = {
 
 const access: Drill<KeyStage> = {
   name: "access",
-  description: "the roles edit and admin write no ExternalSecret, and an application cannot write to Vault",
+  description:
+    "the roles edit and admin write no ExternalSecret, and an application cannot write to Vault",
   run: async (context) => {
     const { stage } = context;
     for (const role of ["edit", "admin"]) {
-      await stage.run(`kubectl -n ${app} create rolebinding ${role} --clusterrole=${role} --user=${role}`);
+      await stage.run(
+        `kubectl -n ${app} create rolebinding ${role} --clusterrole=${role} --user=${role}`,
+      );
       const can = (what: string): Promise<string> =>
-        stage.run(`kubectl -n ${app} auth can-i ${what} --as=${role} || true`).then((text) => text.trim());
-      await context.eventually(`${role} reads ExternalSecrets`, "yes", () => can("get externalsecrets"));
+        stage
+          .run(`kubectl -n ${app} auth can-i ${what} --as=${role} || true`)
+          .then((text) => text.trim());
+      await context.eventually(`${role} reads ExternalSecrets`, "yes", () =>
+        can("get externalsecrets"),
+      );
       context.check(`${role} changes workloads`, await can("patch deployments"), "yes");
-      for (const what of ["create externalsecrets", "patch externalsecrets", "create pushsecrets"]) {
+      for (const what of [
+        "create externalsecrets",
+        "patch externalsecrets",
+        "create pushsecrets",
+      ]) {
         context.check(`${role} may ${what}`, await can(what), "no");
       }
     }
     const seeds = stage.objects.filter(
-      (one) => ["Password", "PushSecret"].includes(textAt(one, "kind")) && textAt(one, "metadata", "name") === keySecrets.client,
+      (one) =>
+        ["Password", "PushSecret"].includes(textAt(one, "kind")) &&
+        textAt(one, "metadata", "name") === keySecrets.client,
     );
     await stage.apply(seeds.map((one) => mergeJson(one, { metadata: { namespace: app } })));
     const states = `kubectl get pushsecrets -A --field-selector metadata.name=${keySecrets.client} -o jsonpath='{.items[*].status.conditions[0].status}'`;
-    await context.eventually(`PushSecrets in ${app} and in inference`, "False True", () => stage.run(states));
+    await context.eventually(`PushSecrets in ${app} and in inference`, "False True", () =>
+      stage.run(states),
+    );
     await stage.run(`kubectl -n ${app} delete pushsecrets --all`);
   },
 };

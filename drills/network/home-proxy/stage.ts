@@ -28,7 +28,12 @@ const app = { image: "app:1", port: 8080, access: "home" } as const;
 const settings = settingsWith({
   sites: { home: { clientCidrs: ["10.2.0.0/16", "10.8.0.0/24", "10.244.0.0/15"] } },
   apps: [
-    { ...app, name: "wiki", hostname: ["wiki.home.example.org", "notes.example.org"], metrics: "/metrics" },
+    {
+      ...app,
+      name: "wiki",
+      hostname: ["wiki.home.example.org", "notes.example.org"],
+      metrics: "/metrics",
+    },
     { ...app, name: "photos", hostname: "photos.home.example.org" },
     { ...app, name: "blog", hostname: "blog.example.org", site: "home", access: "public" },
   ],

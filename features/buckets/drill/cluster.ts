@@ -22,10 +22,14 @@ export async function startCluster(
   await apply([...keeperAccount, ...definitions(apiVersion, "Namespaced", "Bucket")]);
   await kubectl("wait customresourcedefinitions --all --for=condition=Established");
   await apply(
-    names.map((name) => ({ apiVersion, kind: "Bucket", metadata: { name, namespace: "tenant-alice" } })),
+    names.map((name) => ({
+      apiVersion,
+      kind: "Bucket",
+      metadata: { name, namespace: "tenant-alice" },
+    })),
   );
   const { server, credentials } = accessOfText(kubeconfig);
   const token = await tokenOf(kubeconfig, { namespace, serviceAccount: serverName });
-  mountAccount(new URL(server), { token, "ca.crt": credentials.authorityPem });
+  mountAccount(new URL(server), { token, "ca.crt": credentials.ca ?? "" });
   return kubectl;
 }

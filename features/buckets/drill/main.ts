@@ -58,7 +58,14 @@ const powerFailure: Drill<DaemonStage> = {
 const publicRead = (bucket: string): string =>
   JSON.stringify({
     Version: "2012-10-17",
-    Statement: [{ Effect: "Allow", Principal: "*", Action: "s3:GetObject", Resource: `arn:aws:s3:::${bucket}/*` }],
+    Statement: [
+      {
+        Effect: "Allow",
+        Principal: "*",
+        Action: "s3:GetObject",
+        Resource: `arn:aws:s3:::${bucket}/*`,
+      },
+    ],
   });
 
 const removal: Drill<DaemonStage> = {
@@ -81,11 +88,13 @@ const removal: Drill<DaemonStage> = {
     await kubectl("-n tenant-alice delete bucket deleted");
     await sleep(35_000);
     context.check("while the API server refuses the keeper", await strangers(), [200, 200, 200]);
-    await kubectl("create clusterrolebinding again --clusterrole=hybrid-seaweedfs --serviceaccount=seaweedfs:seaweedfs");
+    await kubectl(
+      "create clusterrolebinding again --clusterrole=hybrid-seaweedfs --serviceaccount=seaweedfs:seaweedfs",
+    );
     await context.eventually("only the deleted one closes", [403, 200, 200], strangers, 120);
     context.check("its key still reads it", (await request("/alice.deleted/page")).stdout, "text");
     const ofKeeper = await request("/alice.deleted/page", undefined, keeperName);
-    context.check("the keeper's key does not", /403/.test(ofKeeper.stderr), true);
+    context.check("the keeper's key does not", ofKeeper.stderr.includes("403"), true);
 
     await kubectl("delete customresourcedefinition buckets.hybrid.cluster");
     await context.eventually("without self-service", [403, 403, 200], strangers, 120);

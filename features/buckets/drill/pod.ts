@@ -52,10 +52,14 @@ export async function prepare(): Promise<void> {
 const apiServer: Record<string, string> = {};
 
 /** Gives the keeper its account, as the kubelet does. */
-export function mountAccount(server: URL, files: Readonly<Record<"token" | "ca.crt", string>>): void {
+export function mountAccount(
+  server: URL,
+  files: Readonly<Record<"token" | "ca.crt", string>>,
+): void {
   apiServer["KUBERNETES_SERVICE_HOST"] = server.hostname;
   apiServer["KUBERNETES_SERVICE_PORT"] = server.port;
-  for (const [file, text] of Object.entries(files)) writeFileSync(`${directory}/var/run/keeper/${file}`, text);
+  for (const [file, text] of Object.entries(files))
+    writeFileSync(`${directory}/var/run/keeper/${file}`, text);
 }
 
 function start(container: JsonObject, output: number) {
@@ -65,7 +69,11 @@ function start(container: JsonObject, output: number) {
   const variables = objectsAt(container, "env").map(
     (one) => [textAt(one, "name"), textAt(one, "value") || key] as const,
   );
-  const env = { ...Object.fromEntries(variables), ...apiServer, PATH: `${directory}/bin:${searchPath}` };
+  const env = {
+    ...Object.fromEntries(variables),
+    ...apiServer,
+    PATH: `${directory}/bin:${searchPath}`,
+  };
   // The server has its sockets in /tmp.
   const withTmp = ["--mount", "sh", "-c", 'mount --bind tmp /tmp && exec "$@"', "sh"];
   return spawn("unshare", [...withTmp, ...command], {

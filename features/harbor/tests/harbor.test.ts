@@ -5,6 +5,7 @@ import path from "node:path";
 import { registryMirrors } from "../../../components/talos/registries";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
 import { deriveText } from "../../../config/base/secrets/derive";
+import { toStrings } from "../../../config/base/values";
 import { nodeMirrors } from "../../../config/model/apps/readyMade";
 import type { Settings } from "../../../config/sections/settings";
 import { validate } from "../../../config/validate";
@@ -181,7 +182,8 @@ describe("without the login", () => {
   /** Runs the init container against a new server, before and after Harbor has stored these settings. */
   function keysAfter(stored: JsonObject): readonly string[] {
     const [container] = objectsAt(valuesOf(settingsWith()), "core", "initContainers");
-    const user = process.getuid?.() === 0 ? "setpriv --reuid 65534 --regid 65534 --clear-groups" : "";
+    const user =
+      process.getuid?.() === 0 ? "setpriv --reuid 65534 --regid 65534 --clear-groups" : "";
     const programs = `${user} ${path.dirname(initdb ?? "")}`;
     const script = `chmod 777 .
 export PGHOST="$PWD" PGUSER=harbor PGDATABASE=postgres
@@ -195,18 +197,21 @@ psql -Atc 'SELECT k FROM properties ORDER BY k'`;
     const cwd = mkdtempSync(path.join(tmpdir(), "harbor-"));
     const env = { PATH: process.env["PATH"], STORED: JSON.stringify(stored) };
     try {
-      const args = ["-ec", script, "sh", ...(container?.["command"] as string[])];
+      const args = ["-ec", script, "sh", ...toStrings(container?.["command"])];
       return execFileSync("/bin/sh", args, { cwd, env, encoding: "utf8" }).trim().split("\n");
     } finally {
       rmSync(cwd, { recursive: true });
     }
   }
 
-  (initdb === undefined ? it.skip : it)("deletes the settings of the login, and keeps one that the owner has set up", () => {
-    const variable = objectsAt(withLogin(), "core", "extraEnvVars").at(-1);
-    const stored = JSON.parse(textAt(variable, "value")) as JsonObject;
-    expect(keysAfter(stored)).toEqual(["auth_mode", "project_creation_restriction"]);
-    expect(keysAfter({ ...stored, oidc_name: "Keycloak" })).toContain("oidc_endpoint");
-    expect(objectsAt(withLogin(), "core", "initContainers")).toEqual([]);
-  });
+  (initdb === undefined ? it.skip : it)(
+    "deletes the settings of the login, and keeps one that the owner has set up",
+    () => {
+      const variable = objectsAt(withLogin(), "core", "extraEnvVars").at(-1);
+      const stored = JSON.parse(textAt(variable, "value")) as JsonObject;
+      expect(keysAfter(stored)).toEqual(["auth_mode", "project_creation_restriction"]);
+      expect(keysAfter({ ...stored, oidc_name: "Keycloak" })).toContain("oidc_endpoint");
+      expect(objectsAt(withLogin(), "core", "initContainers")).toEqual([]);
+    },
+  );
 });

@@ -6,7 +6,6 @@ import { renderedFiles } from "../../../cli/deploy/render/renderedFiles";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
 import { memoryOnOneVps } from "../../../config/model/cluster/memory";
 import { root } from "../../../config/base/root";
-import { validate } from "../../../config/validate";
 import { exampleInput } from "../../../tests/support/examples";
 import { recordStack } from "../../../tests/support/featureExamples";
 import { alertmanagerConfiguration } from "../alertmanager";

@@ -65,7 +65,10 @@ const withOptions = stackFile(
         port: 80,
         hostname: "hook.example.org",
         scaleToZero: true,
-        subscribe: [{ type: "order", path: "/events" }, { schedule: "0 3 * * *", path: "/tick" }],
+        subscribe: [
+          { type: "order", path: "/events" },
+          { schedule: "0 3 * * *", path: "/tick" },
+        ],
       },
       {
         name: "files",

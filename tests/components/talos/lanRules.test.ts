@@ -44,7 +44,11 @@ it.each<[string, string, object, string[]]>([
   if (settings === undefined) throw new Error(JSON.stringify(problems));
   const rulesAt = (site: string) =>
     settings.nodes.filter((node) => node.site === site).map((node) => lanRules(settings, node));
-  expect(rulesAt("home").map((rules) => hostsIn(JSON.stringify(rules.find(({ name }) => name === "hybrid-vxlan"))))).toEqual(expected);
+  expect(
+    rulesAt("home").map((rules) =>
+      hostsIn(JSON.stringify(rules.find(({ name }) => name === "hybrid-vxlan"))),
+    ),
+  ).toEqual(expected);
   expect(rulesAt("vps").flat()).toEqual([]);
 });
 

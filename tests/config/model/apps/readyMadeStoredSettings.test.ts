@@ -265,11 +265,9 @@ writes = django.actions.create, django.triggers.create, django.Document.objects.
 print(json.dumps([call.kwargs for write in writes for call in write.call_args_list]))`;
     writeFileSync(path.join(directory, "manage.py"), django);
     const app = resolved("paperless");
-    expect(JSON.parse(shell(app, `curl() { :; }\ncd() { :; }\n${scriptOf(app, "groups")}`))).toEqual([
-      { assign_owner: "admin" },
-      { sources: "1", filter_path: "/inbox/*" },
-      ...updates,
-    ]);
+    expect(
+      JSON.parse(shell(app, `curl() { :; }\ncd() { :; }\n${scriptOf(app, "groups")}`)),
+    ).toEqual([{ assign_owner: "admin" }, { sources: "1", filter_path: "/inbox/*" }, ...updates]);
   });
 
   it.each([
@@ -277,7 +275,10 @@ print(json.dumps([call.kwargs for write in writes for call in write.call_args_li
     [{ smtp }, ["served", "served", "served"]],
   ])("refuses a password by mail only with single sign-on: %#", (sections, answers) => {
     const { files } = resolved("paperless", {}, sections);
-    writeFileSync(path.join(directory, "queued.py"), files["/usr/src/paperless/src/paperless/queued_settings.py"] ?? "");
+    writeFileSync(
+      path.join(directory, "queued.py"),
+      files["/usr/src/paperless/src/paperless/queued_settings.py"] ?? "",
+    );
     const script = `python3 - <<'END'
 import asyncio, sys, types, unittest.mock
 django = unittest.mock.MagicMock(HttpResponseNotFound=str, sync_to_async=lambda _: unittest.mock.AsyncMock())
