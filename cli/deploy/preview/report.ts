@@ -1,4 +1,4 @@
-import { worksWithoutTunnels } from "../../../components/talos/vxlanRule";
+import { worksWithoutTunnels } from "../../../components/talos/lanRules";
 import type { PlannedFeature } from "../../../config/model/features/plan";
 import {
   deepEqual,
