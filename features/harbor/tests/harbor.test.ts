@@ -175,7 +175,7 @@ describe("with the login", () => {
 });
 
 describe("without the login", () => {
-  const provider = { issuer: "https://sso.example.net/realms/main" };
+  const provider = { issuer: "https://sso.example.net/realms/main", restrictedClients: ["harbor"] };
   const withLogin = () => valuesOf(settingsWith({}, { login: { provider } }));
   const [initdb] = globSync("/usr/lib/postgresql/*/bin/initdb");
 
