@@ -1,7 +1,8 @@
 import { oidcSteps, redirectUris } from "../../../components/vault/configurationSteps";
 import { accounts, externalSecretsAccounts } from "../../../components/vault/names";
 import { policyNames } from "../../../components/vault/policies";
-import { textAt } from "../../../config/base/json";
+import { textAt, valueAt } from "../../../config/base/json";
+import { toStrings } from "../../../config/base/values";
 import { externalVault, flavor, groups } from "../../grounds/daemons/vault/configuration";
 import { VaultClient } from "../../grounds/daemons/vault/server";
 import { oidcProvider } from "../../grounds/daemons/vault/services";
@@ -95,7 +96,9 @@ export const loginJob: VaultDrill = {
     const step = oidcSteps(flavor, oidc, undefined, true).find(({ path }) => path === target);
     const request = { ...step?.body, oidc_client_secret: "unused" };
     const { body } = await (await stage.admin()).request("POST", target, request);
-    context.check("the response", body, { errors: ["error checking oidc discovery URL"] });
+    // OpenBao appends the cause.
+    const [error] = toStrings(valueAt(body, "errors"));
+    context.check("the response", error?.split(":")[0], "error checking oidc discovery URL");
     await context.eventually("the log", true, () =>
       /auth\.oidc.*connection refused/.test(active.log),
     );
