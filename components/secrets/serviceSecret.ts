@@ -14,6 +14,8 @@ import { operatorObject } from "../kubernetes/operatorObject";
 export const secretStoreNames = { reader: "vault", seeder: "vault-seeding" } as const;
 /** Label of namespaces that may use the ClusterSecretStore `reader`. */
 export const readsSecretsLabel = { "hybrid.cluster/reads-secrets": "true" } as const;
+/** Key of the label that marks the namespaces of `hybrid verify`, which may also use `seeder`. */
+export const sandboxLabel = "hybrid.cluster/verify";
 
 export const externalSecretsApi = "external-secrets.io/v1";
 export const pushSecretsApi = "external-secrets.io/v1alpha1";

@@ -14,7 +14,12 @@ import {
   vaultNamespace,
 } from "../vault/names";
 import { externalSecretsValues } from "./chartValues";
-import { externalSecretsApi, readsSecretsLabel, secretStoreNames } from "./serviceSecret";
+import {
+  externalSecretsApi,
+  readsSecretsLabel,
+  sandboxLabel,
+  secretStoreNames,
+} from "./serviceSecret";
 
 type StoreRole = keyof typeof secretStoreNames;
 
@@ -46,13 +51,16 @@ export const externalServer = ({ url, mount, roots, login }: ExternalVault, role
 });
 
 /** The namespaces that may use each store. The seeder can overwrite every entry. */
-const users: Readonly<Record<StoreRole, object>> = {
-  reader: { namespaceSelector: { matchLabels: readsSecretsLabel } },
-  seeder: { namespaces: ["inference"] },
+const users: Readonly<Record<StoreRole, readonly object[]>> = {
+  reader: [{ namespaceSelector: { matchLabels: readsSecretsLabel } }],
+  seeder: [
+    { namespaces: ["inference"] },
+    { namespaceSelector: { matchLabels: { [sandboxLabel]: "true" } } },
+  ],
 };
 
 const secretStoreSpec = (role: StoreRole, server: object) => ({
-  conditions: [users[role]],
+  conditions: users[role],
   provider: { vault: { ...server, version: "v2" } },
 });
 

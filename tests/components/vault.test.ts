@@ -370,14 +370,19 @@ describe("ClusterSecretStores", () => {
     ]);
   });
 
-  it("let labelled namespaces read, and only the namespace inference write", () => {
+  it("let labelled namespaces read, and only inference and the namespace of 'hybrid verify' write", () => {
     expect(ofKind("ClusterSecretStore").map(({ inputs }) => inputs["spec"])).toMatchObject([
       {
         conditions: [
           { namespaceSelector: { matchLabels: { "hybrid.cluster/reads-secrets": "true" } } },
         ],
       },
-      { conditions: [{ namespaces: [inferenceNamespace] }] },
+      {
+        conditions: [
+          { namespaces: [inferenceNamespace] },
+          { namespaceSelector: { matchLabels: { "hybrid.cluster/verify": "true" } } },
+        ],
+      },
     ]);
   });
 

@@ -1,15 +1,13 @@
 import { randomBytes } from "node:crypto";
 import { Duplex, PassThrough } from "node:stream";
 import type { Call } from "../../../components/kubernetes/connection";
-import { readsSecretsLabel } from "../../../components/secrets/serviceSecret";
+import { readsSecretsLabel, sandboxLabel } from "../../../components/secrets/serviceSecret";
 import type { JsonObject } from "../../../config/base/json";
 import type { Event, OwnerReference } from "../../../config/base/kubernetes/kinds/builtIn";
 import { NotYet, WaitTimeoutError } from "../../base/wait";
 import { createdAt, nameOf, newestBy, uidOf } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";
 
-/** Marks the namespaces of this command. */
-const sandboxLabel = "hybrid.cluster/verify";
 /** Longer than any run. The pods of a killed run end then, and the next run removes its namespace. */
 export const lifetimeSeconds = 7_200;
 

@@ -32,7 +32,7 @@ const noOperator = {
   fix: "kubectl --namespace external-secrets get pods",
 };
 
-/** The objects are those of a generated secret of an application. */
+/** The objects are those of a generated key of the model API. */
 export const vault: ClusterCheck = {
   title: "reading a secret from Vault",
   run: async ({ sandbox, settings }) => {
