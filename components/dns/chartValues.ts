@@ -31,6 +31,8 @@ export const mariaDbOperatorValues = (placement: ClusterPlacement = hybridPlacem
     crds: { enabled: false },
     // The chart omits the webhook when this is true.
     currentNamespaceOnly: false,
+    // A User or a Database of any namespace can refer to Galera, so the role `edit` must not write them.
+    rbac: { aggregation: { enabled: false } },
     webhook: {
       ...mariaDbOperatorPart("mariadb-operator-webhook", placement),
       // Without cert-manager, the chart installs a certificate controller of its own.

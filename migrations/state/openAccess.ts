@@ -29,6 +29,8 @@ function ofCluster({ nodes }: Settings, resources: JsonObject): readonly (string
     flux !== undefined &&
       lacks([flux], /createAggregation/) &&
       `hybrid:gitops: the role view, and ${editors}, lose their access to the objects of Flux`,
+    lacks(deployed(/:Release::.*mariadb-operator$/), /"aggregation":/) &&
+      `hybrid:dns: the role view, and ${editors}, lose their access to the objects of mariadb-operator`,
     nodes.some(({ site }) => site === "home") &&
       lacks(deployed(/:ConfigurationApply::/), /protocol: tcp|RoutingRuleConfig|ingress: block/) &&
       "hybrid:nodes: other devices in the LAN can no longer read the metrics of the home nodes. To admit your own Prometheus, see docs/features/monitoring.md#ports",

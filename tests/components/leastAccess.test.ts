@@ -1,3 +1,4 @@
+import { mariaDbOperatorValues } from "../../components/dns/chartValues";
 import { externalSecretsValues } from "../../components/secrets/chartValues";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../config/base/json";
 import { appsIn } from "../../config/model/apps/resolved";
@@ -22,11 +23,12 @@ const published = { ...shop, hostname: "shop.example.org" };
 const stackWith = (sections: Sections) =>
   settingsWith(features, { nodes, sharedStorage, ...sections });
 
-it("adds no right to write External Secrets or Flux to the roles edit and admin", () => {
+it("adds no right to write External Secrets, mariadb-operator or Flux to the roles edit and admin", () => {
   expect(externalSecretsValues().rbac).toEqual({
     aggregateToEdit: false,
     aggregateToAdmin: false,
   });
+  expect(mariaDbOperatorValues().rbac).toEqual({ aggregation: { enabled: false } });
   const [gitops] =
     stackWith({ gitops: { url: "https://git.example.org/me/c.git" } }).features ?? [];
   expect(gitops?.plan.releases?.[0]?.values).toMatchObject({ rbac: { createAggregation: false } });
@@ -199,6 +201,7 @@ describe("the plan of an update", () => {
     expect(warningsOf().map((text) => text.split(":")[1])).toEqual([
       "vault",
       "gitops",
+      "dns",
       "nodes",
       "selfService",
     ]);
