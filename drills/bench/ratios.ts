@@ -132,6 +132,7 @@ const growing: readonly Growing[] = [
         name,
         memoryGiB: 1,
         hostnames: [`${name}.example.org`],
+        sharesCookies: true,
       })),
     }),
   },
