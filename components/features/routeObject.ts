@@ -4,15 +4,23 @@ import { listenersFor } from "../../config/model/apps/apps";
 import type { Settings } from "../../config/sections/settings";
 import { routeSpec } from "../gateway/routeSpec";
 
+const sandbox = {
+  type: "ResponseHeaderModifier",
+  responseHeaderModifier: { set: [{ name: "Content-Security-Policy", value: "sandbox" }] },
+};
+
 /** The HTTPRoute of a feature's route. */
 export function routeObject(
-  { hostname, namespace, service: name, port, removedHeaders }: PlannedRoute,
+  { hostname, namespace, service: name, port, removedHeaders, isSandboxed }: PlannedRoute,
   settings: Pick<Settings, "dns" | "gateway">,
 ): PlannedObject {
   const hostnames = [hostname];
   const listeners = listenersFor(settings, hostnames);
   const spec = routeSpec({ name, hostnames }, listeners, [port], settings.gateway);
-  const filters = visitorFilters(settings.gateway.proxy, removedHeaders);
+  const filters = [
+    ...visitorFilters(settings.gateway.proxy, removedHeaders),
+    ...(isSandboxed ? [sandbox] : []),
+  ];
   return {
     apiVersion: "gateway.networking.k8s.io/v1",
     kind: "HTTPRoute",

@@ -45,6 +45,7 @@ export function planBuckets(own: Buckets, core: CoreSettings, requests: Received
   const quotas = contentsOf(requests);
   const { labels, port } = serverPods;
   const url = urlOf(own);
+  const isSandboxed = quotas.length > 0;
   const promisedGiB = Math.ceil(quotas.reduce((sum, quota) => sum + quota.sizeGiB, 0));
   return {
     namespaces: [namespace],
@@ -56,7 +57,7 @@ export function planBuckets(own: Buckets, core: CoreSettings, requests: Received
     ],
     objects: serverObjects({ ...volume, memoryMiB, buckets, quotas }),
     routes: hostname
-      ? [{ hostname, namespace, service: serverName, port, pods: { labels, port } }]
+      ? [{ hostname, namespace, service: serverName, port, pods: { labels, port }, isSandboxed }]
       : [],
     followsBulkSite: own.site === undefined,
     fixedSettings: [

@@ -36,7 +36,7 @@ function ofCluster({ nodes }: Settings, resources: JsonObject): readonly (string
       "hybrid:nodes: other devices in the LAN can no longer read the metrics of the home nodes. To admit your own Prometheus, see docs/features/monitoring.md#ports",
     deployed(/:feature:selfService::/).length > 0 &&
       lacks(deployed(/:feature:buckets\$.*:Deployment::/), /has no Bucket/) &&
-      "hybrid:selfService: each bucket of a tenant that has no Bucket object becomes private. Its data stays",
+      "hybrid:selfService: each bucket of a tenant that has no Bucket object becomes private. Its data stays. Pages at hybrid:buckets.hostname no longer run scripts",
   ];
 }
 

@@ -114,6 +114,8 @@ export interface PlannedRoute {
   readonly pods: { readonly labels: Readonly<Record<string, string>>; readonly port: number };
   /** The Gateway removes them from each request. */
   readonly removedHeaders?: readonly string[];
+  /** It serves the files of tenants. Browsers then run no script or form of them, and give them no cookies of the domain. */
+  readonly isSandboxed?: boolean;
 }
 
 /** The administrator's account in the web interface of a feature. */

@@ -1,3 +1,4 @@
+import { routeObject } from "../../../components/features/routeObject";
 import { objectsOf } from "../../../config/model/features/planObjects";
 import { validate } from "../../../config/validate";
 import { packViolations } from "../../../tests/features/packViolations";
@@ -37,6 +38,15 @@ it.each([
   expect(namesOf(planned, "CompositeResourceDefinition")).toEqual(
     kinds.map((plural) => `${plural}.hybrid.cluster`),
   );
+});
+
+it.each([true, false])("with bucket: %j, sandboxes the pages at the S3 host name", (bucket) => {
+  const sections = sectionsWith({ bucket }, { buckets: { hostname: "s3.example.org" } });
+  const { settings } = validate(sections, features);
+  const [route] = settings?.features?.find(({ key }) => key === "buckets")?.plan.routes ?? [];
+  if (settings === undefined || route === undefined) throw new Error("no route");
+  const header = JSON.stringify({ name: "Content-Security-Policy", value: "sandbox" });
+  expect(JSON.stringify(routeObject(route, settings)).includes(header)).toBe(bucket);
 });
 
 it("runs the shared PostgreSQL only if the owner needs it", () => {
