@@ -87,8 +87,8 @@ export const shellInServer = (commands: string): readonly string[] => {
 /**
  * Makes the server sync data and metadata before it acknowledges an upload; the rules of the quotas inherit that.
  * Creates the buckets in `BUCKETS`. Then it applies `QUOTAS`, a list of `<prefix>=<GiB>`, every 30 seconds:
- * SeaweedFS has quotas only for single buckets. It also deletes the policy of each tenant's bucket that has no `Bucket`:
- * Crossplane runs nothing at a deletion. Only the answer 404 of the API server counts.
+ * SeaweedFS has quotas only for single buckets. It also deletes the policy of each tenant's bucket that has no `Bucket`,
+ * or whose tenant is not in that list: Crossplane runs nothing at a deletion. Only the answer 404 of the API server counts.
  */
 const keeperScript = String.raw`trap exit TERM
 shell() { ${weedShell}; }
@@ -98,6 +98,7 @@ policy() {
     -H "x-amz-content-sha256: UNSIGNED-PAYLOAD" "http://127.0.0.1:${port}/$2?policy="
 }
 declared() {
+  case " $QUOTAS" in *" $1.="*) ;; *) echo 404 && return ;; esac
   echo "oauth2-bearer = $(cat ${accountPath}/token)" | status --cacert ${accountPath}/ca.crt \
     "https://$KUBERNETES_SERVICE_HOST:$KUBERNETES_SERVICE_PORT/apis/${bucketKind.group}/v1/namespaces/${namespaceOf("$1")}/${bucketKind.resource}/$2"
 }

@@ -8,7 +8,7 @@ import { namespace, serverName } from "../requests";
 import { keeperAccount } from "../server";
 import { mountAccount } from "./pod";
 
-/** Starts a real API server with the keeper's account, and a `Bucket` of alice for each name. @returns its kubectl */
+/** Starts a real API server with the keeper's account, and a `Bucket` for each `<tenant>.<name>`. @returns its kubectl */
 export async function startCluster(
   names: readonly string[],
 ): Promise<(args: string) => Promise<string>> {
@@ -18,15 +18,15 @@ export async function startCluster(
   const apply = (items: readonly object[]): Promise<string> =>
     kubectl("apply -f -", JSON.stringify({ apiVersion: "v1", kind: "List", items }));
   const apiVersion = "hybrid.cluster/v1";
-  for (const name of [namespace, "tenant-alice"]) await kubectl(`create namespace ${name}`);
+  for (const name of [namespace, "tenant-alice", "tenant-removed"])
+    await kubectl(`create namespace ${name}`);
   await apply([...keeperAccount, ...definitions(apiVersion, "Namespaced", "Bucket")]);
   await kubectl("wait customresourcedefinitions --all --for=condition=Established");
   await apply(
-    names.map((name) => ({
-      apiVersion,
-      kind: "Bucket",
-      metadata: { name, namespace: "tenant-alice" },
-    })),
+    names.map((bucket) => {
+      const [tenant, name] = bucket.split(".");
+      return { apiVersion, kind: "Bucket", metadata: { name, namespace: `tenant-${tenant}` } };
+    }),
   );
   const { server, credentials } = accessOfText(kubeconfig);
   const token = await tokenOf(kubeconfig, { namespace, serviceAccount: serverName });

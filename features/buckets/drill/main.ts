@@ -72,10 +72,10 @@ const removal: Drill<DaemonStage> = {
   name: "removal",
   description: "a public bucket becomes private when its Bucket is deleted, and keeps its data",
   run: async (context) => {
-    const kubectl = await startCluster(["deleted", "kept"]);
+    const kubectl = await startCluster(["alice.deleted", "alice.kept", "removed.site"]);
     await boot();
     const buckets = ["alice.deleted", "alice.kept", "app-wiki"];
-    for (const bucket of buckets) {
+    for (const bucket of [...buckets, "removed.site"]) {
       await request(`/${bucket}`, "");
       await request(`/${bucket}/page`, "text");
       await request(`/${bucket}?policy=`, publicRead(bucket));
@@ -92,6 +92,7 @@ const removal: Drill<DaemonStage> = {
       "create clusterrolebinding again --clusterrole=hybrid-seaweedfs --serviceaccount=seaweedfs:seaweedfs",
     );
     await context.eventually("only the deleted one closes", [403, 200, 200], strangers, 120);
+    context.check("a removed tenant's", (await fetch(`${url}/removed.site/page`)).status, 403);
     context.check("its key still reads it", (await request("/alice.deleted/page")).stdout, "text");
     const ofKeeper = await request("/alice.deleted/page", undefined, keeperName);
     context.check("the keeper's key does not", ofKeeper.stderr.includes("403"), true);
