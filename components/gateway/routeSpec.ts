@@ -1,6 +1,6 @@
 import { visitorFilters } from "../../config/base/kubernetes/visitorHeaders";
 import type { App } from "../../config/model/apps/apps";
-import type { PathRoute } from "../../config/model/apps/ports";
+import { maximumRoutes, type PathRoute } from "../../config/model/apps/ports";
 import { gatewayName, gatewayNamespace, listenerFor, type ProxySettings } from "./gateway";
 import { internalMatches } from "./internalMatches";
 
@@ -49,7 +49,7 @@ export function routeSpec(
         backendRefs: [{ name: service, port }],
       })),
       // The Gateway API has no fixed response. The Gateway answers a rule without a backend with 500.
-      ...(internalPaths.length > 0
+      ...(internalPaths.length > 0 && paths.length < maximumRoutes
         ? [{ matches: internalMatches(internalPaths), backendRefs: [] }]
         : []),
     ].map((rule) => ({ ...rule, filters: visitorFilters(proxy?.proxy) })),

@@ -29,7 +29,7 @@ export const findingNames = [
   "sealing-certificate-has-its-key",
   "shares-are-nfs-exports",
   "shares-are-not-served",
-  "subscriptions-have-their-own-path",
+  "internal-paths-are-closed",
   "vpns-are-not-bypassed",
 ] as const;
 

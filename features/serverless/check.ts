@@ -167,7 +167,7 @@ function subscriptionProblems(entry: AppEntry<App>, core: Core): readonly Proble
         const edit = `let the program take its events at /events, and write {${selector}, path: /events}`;
         return {
           ...appProblem(entry.path, `subscribe[${index}]`, message, edit),
-          finding: appFinding("subscriptions-have-their-own-path", entry.app.name),
+          finding: appFinding("internal-paths-are-closed", entry.app.name),
         };
       }),
     ...subscriptions

@@ -130,8 +130,16 @@ it.each<[string, Sections, string | undefined]>([
   [
     "a subscription at / with a host name",
     { apps: [{ ...published, subscribe: ["paid"] }] },
-    "subscriptions-have-their-own-path",
+    "internal-paths-are-closed",
   ],
+  ...[14, 15].map((length): [string, Sections, string | undefined] => {
+    const routes = Object.fromEntries(Array.from({ length }, (_, index) => [`/p${index}`, 9000]));
+    return [
+      `metrics beside ${length} routes`,
+      { apps: [{ ...published, metrics: "/metrics", routes }] },
+      length === 15 ? "internal-paths-are-closed" : undefined,
+    ];
+  }),
   ["a subscription at / without one", { apps: [{ ...shop, subscribe: ["paid"] }] }, undefined],
   ...[2381, 2383, 9964, 2384].flatMap((port): [string, Sections, string | undefined][] => {
     const name = port === 2384 ? undefined : "cluster-ports-are-closed";

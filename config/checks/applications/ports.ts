@@ -4,6 +4,7 @@ import { webItemOf } from "../../model/apps/lanAddress";
 import {
   eachPort,
   featurePortsOf,
+  maximumRoutes,
   pathRoutesOf,
   portsOf,
   portText,
@@ -13,6 +14,7 @@ import type { App } from "../../model/apps/apps";
 import { isHomeOnly } from "../../model/network/homeAccess";
 import { loginModeOf } from "../../model/apps/readyMadeSettings";
 import { topologyOf } from "../../model/nodes/topology";
+import { appFinding } from "../../problems/finding";
 import { formatValue, type Problem } from "../../problems/problem";
 import { valueAt } from "../../base/values";
 import { appProblem, completeAppsOf, duplicates } from "../common/appEntries";
@@ -49,8 +51,6 @@ function repeatedPorts({ path, app }: AppEntry<App>): readonly Problem[] {
 
 /** A Service lists each port of a range. */
 const maximumRange = 1_000;
-/** An HTTPRoute has 16 rules. */
-const maximumRoutes = 15;
 
 function rangeProblems({ path, app }: AppEntry<App>): readonly Problem[] {
   return (app.ports ?? []).flatMap(({ port, to, publish }, index) => {
@@ -76,17 +76,20 @@ function routeProblems({ path, app }: AppEntry<App>): readonly Problem[] {
   if (app.port === undefined) {
     return refuse("expected 'port' for all other paths, got none", "add 'port'");
   }
-  // The internal paths have one rule.
-  const maximum = maximumRoutes - Math.min(internalPathsOf(app).length, 1);
-  if (routes.length > maximum) {
-    const message = `expected at most ${maximum} paths, got ${routes.length}; a route has no more`;
-    return refuse(message, "replace paths by their common beginning");
+  const shorten = "replace paths by their common beginning";
+  if (routes.length > maximumRoutes) {
+    const message = `expected at most ${maximumRoutes} paths, got ${routes.length}; a route has no more`;
+    return refuse(message, shorten);
   }
   const [twice] = duplicates(routes, (route) => route.path);
   if (twice !== undefined) {
     return refuse(`expected each path once, got ${formatValue(twice[0].path)} twice`, "remove one");
   }
-  return [];
+  const internal = internalPathsOf(app).map(formatValue).join(", ");
+  if (routes.length < maximumRoutes || internal === "") return [];
+  const message = `expected at most ${maximumRoutes - 1} paths, got ${routes.length}; the route has no rule left to close ${internal}`;
+  const finding = appFinding("internal-paths-are-closed", app.name);
+  return [{ ...appProblem(path, "routes", message, shorten), finding }];
 }
 
 function grpcProblems({ path, app, entry }: ResolvedApp): readonly Problem[] {

@@ -79,3 +79,6 @@ export const servedPorts = (
     [app.extension?.proxy?.port ?? app.port ?? [], Object.values(app.routes ?? {})].flat(),
   ),
 ];
+
+/** An HTTPRoute has 16 rules, and `/` takes one. */
+export const maximumRoutes = 15;
