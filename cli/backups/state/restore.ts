@@ -115,7 +115,7 @@ export async function restoreState(
       if (!terminal.isInteractive) {
         throw new BackupError(
           `${backup.path}: needs a confirmation. Nothing was changed`,
-          `run the command on a terminal. Or, if only you can write there: ${command} --allow-unauthenticated --remote ${shellWord(backup.destination.store.root)} --at ${backup.time.toISOString()}`,
+          `run the command on a terminal. Or, if only you can write there: ${command}${request.forgetsPending ? " --forget-pending" : ""} --allow-unauthenticated --remote ${shellWord(backup.destination.store.root)} --at ${backup.time.toISOString()}`,
         );
       }
       if (!(await terminal.confirm("Restore it?")))

@@ -95,6 +95,11 @@ describe.each(releasesWith("age-identity.txt"))("a state backup of version %s", 
     expect(imported).toBe("");
   });
 
+  it("keeps --forget-pending in the printed command, which would otherwise ask for it again", async () => {
+    const { stderr } = await restore([...identity, "--remote", remote, "--forget-pending"]);
+    expect(stderr).toContain("--stack prod --forget-pending --allow-unauthenticated");
+  });
+
   it("restores the whole state and the stack file in a script, only with the printed option", async () => {
     const unasked = await restore([...identity, "--remote", remote]);
     expect([unasked.code, imported]).toEqual([1, ""]);
