@@ -8,6 +8,7 @@ import { askNewAccounts } from "../../cli/commands/restore/newAccounts";
 import { renewProxmoxTrust } from "../../cli/deploy/interview/proxmoxTrust";
 import { accountsOf } from "../../cli/deploy/removal/accounts";
 import { extended, type StackContext } from "../../cli/stack/context";
+import { withProxmoxRoot } from "../../cli/stack/vendors/proxmoxRoot";
 import { newAuthority, selfSigned } from "../../simulation/certificates";
 import {
   proxmoxInstallation,
@@ -265,4 +266,10 @@ it("the engine gets the root beside the other roots, and no variable that switch
   expect([PROXMOX_VE_INSECURE, PM_VE_INSECURE]).toEqual([undefined, undefined]);
   expect([roots.includes(canonical(own.root)), roots.includes(former.root)]).toEqual([true, true]);
   expect(roots.match(/BEGIN/g)?.length).toBeGreaterThan(50);
+});
+
+it("the engine gets the root of a stack that is named with its organization", async () => {
+  await serve(own, { ca: own.root });
+  const { SSL_CERT_FILE = "" } = withProxmoxRoot({ directory, stack: "acme/test" }, {});
+  expect(readFileSync(SSL_CERT_FILE, "utf8")).toContain(canonical(own.root));
 });

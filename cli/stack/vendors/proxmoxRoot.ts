@@ -1,3 +1,4 @@
+import path from "node:path";
 import { textOrEmpty, valueAt } from "../../../config/base/values";
 import { withFilesBeside } from "../../../config/file/filesBeside";
 import { readParsedStack } from "../../../config/file/stackFile";
@@ -14,7 +15,7 @@ type Place = Pick<StackContext, "directory" | "stack">;
 /** A restore edits the stack file, so it is read for each run. Empty without a root. */
 function rootIn({ directory, stack }: Place): string {
   try {
-    const { sites } = readParsedStack(directory, stack, features).sections;
+    const { sites } = readParsedStack(directory, path.basename(stack), features).sections;
     const { sections } = withFilesBeside(directory, { sites });
     return textOrEmpty(valueAt(sections, "sites", "home", "proxmox", "ca"));
   } catch {
