@@ -7,9 +7,16 @@ import { runningProcesses } from "../../simulation/runningProcesses";
 import { type Secret, Search } from "../../tests/support/secretsSearch";
 import type { Lab } from "../../lab/lab";
 import type { Declaration } from "../harness/declaration";
+import { PlantedSettings } from "./plantedSettings";
+import { Owner } from "../harness/owner";
+import { missingForOwner } from "../grounds/daemons/prerequisites";
+import { writeBackupSettings } from "../../cli/deploy/interview/project";
 
 /** Files of the simulated vendors and of the control plane, which have to contain keys. */
 const isExempt = (file: string): boolean => /^(world\.sqlite|pki\/)/.test(file);
+
+/** The cluster's own data also has the settings. */
+const holdsSettings = (file: string): boolean => isExempt(file) || file.startsWith("etcd/");
 
 const isCertificate = ({ text }: Secret): boolean =>
   [text, Buffer.from(text, "base64").toString("latin1")].some((form) =>
@@ -43,13 +50,28 @@ async function argumentsDuring(work: () => Promise<unknown>): Promise<Buffer> {
 
 export const secrets: Declaration = {
   name: "secrets",
-  description: "no configured or generated secret in clear in state, logs, files or processes",
-  tools: ["cluster"],
+  description: "no secret or encrypted setting in clear in state, diff, logs, files or processes",
+  tools: ["cluster", "kubectl", "helm"],
+  missing: missingForOwner,
   run: async (context) => {
     const { lab } = context.stage;
-    const commandLines = await context.step("up", () =>
-      argumentsDuring(() => context.stage.cluster()),
-    );
+    await lab.start();
+    lab.configure(context.stage.stackFile);
+    lab.provideSnapshot();
+    // Without the bucket of `stage.owner()`, whose server `make test-lab` does not build.
+    const { PULUMI_CONFIG_PASSPHRASE } = lab.forOperators.env;
+    const owner = new Owner(context.stage, { ...lab.vendors.variables, PULUMI_CONFIG_PASSPHRASE });
+    await writeBackupSettings(owner.project);
+    const planted = new PlantedSettings(context, owner);
+    const commandLines = await argumentsDuring(async () => {
+      await context.step("up, with encrypted settings", () => planted.deploy());
+      await context.step("a new version, and a newly encrypted value", () => planted.update());
+      // The history of the state keeps the earlier runs.
+      await context.step("up, without them", () => context.stage.cluster());
+    });
+    const markers = new Search(planted.markers);
+    context.check("no file has a marker", markers.inFiles(lab.directory, holdsSettings), []);
+    context.check("no process had a marker in its arguments", markers.namesIn(commandLines), []);
     const known = secretsOf(lab);
     const search = new Search(known);
     const kinds = ["hybrid:hcloudToken", "machine/secrets", "randomPassword"];

@@ -40,6 +40,9 @@ class Engineer {
     this.#owner.edit((file) => {
       file.setIn(["config", "hybrid:backup", "cron"], idleCron);
     });
+    // The provider then hides the wiki's containers, with their image, in the state and in the plan.
+    const encrypt = `pulumi config set --stack ${stack} --secret --path 'hybrid:apps[0].env.LICENCE' made-up-licence`;
+    requireEnd(this.ground.context, await this.type(encrypt), 0);
     const chartOf = (directory: string): string => chartIn(path.join(directory, ".tools"));
     cpSync(chartOf(root), chartOf(this.#owner.project), { recursive: true });
     node.onStart = async (pod) => {
