@@ -250,6 +250,10 @@ const featureRules = [
     "features/{admission/refusedObjects,admission/trial,monitoring/testAlert,postgres/archive,postgres/liveEnd,postgres/recovery,postgres/session,postgres/source,postgres/target}.ts",
     [otherFolders("the parts of a feature's commands", 2, [...core, "cli"]), ...withinFeature(2)],
   ),
+  forbidImports("features/postgres/archiveServer.ts", [
+    otherFolders("the parts of a feature's component", 2, [...core, "components"]),
+    ...withinFeature(2),
+  ]),
   forbidImports("features/*/tests/**", [], [fastCheck]),
 ];
 

@@ -1,10 +1,12 @@
 import { settingOf } from "../../config/sections/backup";
-import { backupNamespace, maintenanceName } from "../../config/model/backups/server";
+import type { BucketSettings } from "../../config/sections/bucket";
+import { archiveKey, archiveKeySecret } from "../../config/model/backups/archive";
+import { backupNamespace } from "../../config/model/backups/server";
 import { textFix } from "../../config/problems/fix";
 import { type JsonObject, objectAt, textAt } from "../../config/base/json";
 import type { KubernetesObject } from "../../config/base/kubernetes/kinds/live";
 import { deriveKey } from "../../config/base/secrets/derive";
-import { keyId, keyNumberOf } from "../../config/sections/keyNumbers";
+import { keyId, keyNumberOf, type KeyNumbers } from "../../config/sections/keyNumbers";
 import { isSeed } from "../../config/deployed/state/seed";
 import type { Problem } from "../../config/problems/problem";
 import type { Settings } from "../../config/sections/settings";
@@ -17,46 +19,80 @@ import { platformSecret } from "./names";
 /** How far the number of the deployed key is searched beyond that of the stack file. */
 const laterNumbers = 20;
 
-/**
- * Another key opens none of the existing repositories, so it needs another folder. A change that can be the way back
- * to their key is only a warning.
- *
- * @param resources type and outputs of each resource of the state, by URN
- */
-export function repositoryKeyProblems(
-  { appBackups, keyNumbers }: Pick<Settings, "appBackups" | "keyNumbers">,
+/** A derived key with which the backups in a folder are encrypted. */
+interface BackupKey {
+  readonly id: readonly [purpose: string, name: string];
+  /** Has the deployed key. */
+  readonly secret: { readonly namespace: string; readonly name: string; readonly key: string };
+  /** What is backed up. */
+  readonly data: string;
+  readonly path: string;
+  readonly bucket: BucketSettings | undefined;
+  /** A change that can be the way back to the key of the backups is only a warning. */
+  readonly mayReturn?: (deployed: number, wanted: number) => boolean;
+}
+
+function keyProblems(
+  { id, secret, data, path, bucket, mayReturn }: BackupKey,
+  keyNumbers: KeyNumbers,
   resources: JsonObject,
 ): readonly Problem[] {
   const seed = textAt(resources[Object.keys(resources).find(isSeed) ?? ""], "outputs", "base64");
-  const key = statedValues(resources)({ namespace: backupNamespace, ...platformSecret });
-  if (appBackups === undefined || key === undefined) return [];
-  const wanted = keyNumberOf(keyNumbers, ...repositoryKey);
+  const key = statedValues(resources)(secret);
+  if (bucket === undefined || key === undefined) return [];
+  const wanted = keyNumberOf(keyNumbers, ...id);
   const numbers = Array.from(
     { length: 2 * laterNumbers },
     (_, index) => wanted + laterNumbers - index,
   );
-  const deployed = numbers.find(
-    (number) => deriveKey(seed, ...repositoryKey, number).toString("hex") === key,
-  );
-  const place = [bucketFolder(appBackups), appBackups.endpoint].map((part) => JSON.stringify(part));
+  const deployed = numbers.find((number) => deriveKey(seed, ...id, number).toString("hex") === key);
+  const place = [bucketFolder(bucket), bucket.endpoint].map((part) => JSON.stringify(part));
   const staysInPlace = Object.values(resources)
     .filter((resource) => {
       const object: KubernetesObject = objectAt(resource, "outputs");
-      return object.metadata?.name === maintenanceName;
+      return object.metadata?.namespace === secret.namespace;
     })
     .some((job) => place.every((part) => JSON.stringify(job).includes(part)));
   if (deployed === undefined || deployed === wanted || !staysInPlace) return [];
-  const id = keyId(...repositoryKey);
-  const prefix = `hybrid:${settingOf(appBackups, "appBackups")}.prefix`;
+  const prefix = `hybrid:${settingOf(bucket, path)}.prefix`;
   return [
     {
       path: "keyNumbers",
-      label: `key ${id}`,
-      message: `expected the number ${deployed} in ${appBackups.bucket}/${appBackups.prefix}, got ${wanted}; the backups of volumes that were taken there with ${deployed} would not open, and new ones would fail`,
+      label: `key ${keyId(...id)}`,
+      message: `expected the number ${deployed} in ${bucket.bucket}/${bucket.prefix}, got ${wanted}; the backups of ${data} that were taken there with ${deployed} would not open, and new ones would fail`,
       ...textFix(
-        `also set ${prefix} to a new folder, or set '${id}: ${deployed}' in hybrid:keyNumbers`,
+        `also set ${prefix} to a new folder, or set '${keyId(...id)}: ${deployed}' in hybrid:keyNumbers`,
       ),
-      ...(mayReturnToKey(deployed, wanted) && { isWarning: true }),
+      ...(mayReturn?.(deployed, wanted) && { isWarning: true }),
     },
   ];
+}
+
+/**
+ * Another key opens none of the existing backups, so it needs another folder.
+ *
+ * @param resources type and outputs of each resource of the state, by URN
+ */
+export function backupKeyProblems(
+  { appBackups, keyNumbers, features }: Pick<Settings, "appBackups" | "keyNumbers" | "features">,
+  resources: JsonObject,
+): readonly Problem[] {
+  const keys: readonly BackupKey[] = [
+    {
+      id: repositoryKey,
+      secret: { namespace: backupNamespace, ...platformSecret },
+      data: "volumes",
+      path: "appBackups",
+      bucket: appBackups,
+      mayReturn: mayReturnToKey,
+    },
+    {
+      id: archiveKey,
+      secret: archiveKeySecret,
+      data: "PostgreSQL",
+      path: "postgres.backup",
+      bucket: features?.find(({ key }) => key === "postgres")?.plan.backups?.[0]?.bucket,
+    },
+  ];
+  return keys.flatMap((key) => keyProblems(key, keyNumbers, resources));
 }

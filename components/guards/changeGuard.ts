@@ -16,7 +16,7 @@ import type { Settings } from "../../config/sections/settings";
 import { deployedResources } from "../../config/base/pulumi/stackState";
 import type { HeldVersions } from "../../config/deployed/state/upgradeRun";
 import { appsInState } from "../apps/deployedApps";
-import { repositoryKeyProblems } from "../backup/keyRotation";
+import { backupKeyProblems } from "../backup/keyRotation";
 import { rejectDriverChange } from "../deletions/csiDriver";
 import { clusterCount, ofCluster } from "../run/ofCluster";
 import { versionChange } from "../talos/versions";
@@ -105,7 +105,7 @@ async function checkChanges(
   if (paths.length > 0) {
     throw new pulumi.RunError(`${paths.join(", ")}: refused, so this run changes no resource`);
   }
-  for (const problem of repositoryKeyProblems(settings, resources)) {
+  for (const problem of backupKeyProblems(settings, resources)) {
     if (!problem.isWarning) throw new ConfigError([problem], stack);
     await warn(formatProblem(problem, stack));
   }

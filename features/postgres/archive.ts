@@ -1,7 +1,9 @@
 import { gunzipSync } from "node:zlib";
 import { once } from "../../cli/base/once";
-import type { Folder } from "../../cli/stack/bucket/bucket";
+import { type Folder, RcloneError } from "../../cli/stack/bucket/bucket";
 import { FixableError } from "../../config/base/fixableError";
+import { encryptedSuffix } from "../../config/model/backups/archive";
+import { isClearData } from "../../migrations/backups/clearArchive";
 import { parseLsn, recordsOf, segmentBytes, systemOf, type WalRecord } from "./wal";
 
 export interface Segment {
@@ -35,6 +37,12 @@ export interface Timeline {
   readonly segments: readonly Segment[];
 }
 
+export const withoutSuffix = (path: string): string =>
+  path.endsWith(encryptedSuffix) ? path.slice(0, -encryptedSuffix.length) : path;
+
+/** The errors of rclone's `crypt`. Older versions report a wrong key as they report a cut connection. */
+const undecryptable = /failed to authenticate|bad magic|too short to be encrypted|truncated block|unexpected EOF/;
+
 function segmentOf(path: string): readonly Segment[] {
   const [, ...parts] = /^wals\/\w+\/([\dA-F]{8})([\dA-F]{8})([\dA-F]{8})\.gz$/.exec(path) ?? [];
   const [timeline, high = 0, low = 0] = parts.map((part) => parseInt(part, 16));
@@ -62,11 +70,17 @@ export class Archive {
   public readonly timelineIds: readonly number[];
   readonly #segments: readonly Segment[];
 
+  /** Without the suffix of encrypted files. */
+  private readonly paths: readonly string[];
+
   private constructor(
     private readonly bucket: Pick<Folder, "call">,
+    private readonly decrypted: Pick<Folder, "call">,
     public readonly name: string,
-    private readonly paths: readonly string[],
+    private readonly stored: ReadonlySet<string>,
   ) {
+    const paths = [...new Set([...stored].map(withoutSuffix))];
+    this.paths = paths;
     this.baseIds = paths
       .flatMap((path) => /^base\/(\w+)\/data\.tar/.exec(path)?.[1] ?? [])
       .filter((id) => paths.includes(`base/${id}/backup.info`))
@@ -78,9 +92,22 @@ export class Archive {
     );
   }
 
-  public static async open(bucket: Pick<Folder, "call" | "files">, name: string): Promise<Archive> {
+  /** @param decrypted the same folder, with the key of the archive */
+  public static async open(
+    bucket: Pick<Folder, "call" | "files">,
+    decrypted: Pick<Folder, "call">,
+    name: string,
+  ): Promise<Archive> {
     const paths = (await bucket.files("/*/**", name)).map(({ path }) => path);
-    return new Archive(bucket, name, paths);
+    return new Archive(bucket, decrypted, name, new Set(paths));
+  }
+
+  public isEncrypted(path: string): boolean {
+    return this.stored.has(path + encryptedSuffix);
+  }
+
+  public get hasClearData(): boolean {
+    return [...this.stored].some(isClearData);
   }
 
   /** Undefined for one that has failed or still runs. */
@@ -123,7 +150,17 @@ export class Archive {
     return wal;
   }
 
-  readonly #download = once((path: string) => this.bucket.call("cat", `${this.name}/${path}`));
+  readonly #download = once(async (path: string) => {
+    const file = `${this.name}/${path}`;
+    if (!this.isEncrypted(path)) return this.bucket.call("cat", file);
+    return this.decrypted.call("cat", file).catch((error: unknown) => {
+      if (!(error instanceof RcloneError && undecryptable.test(error.output))) throw error;
+      throw new FixableError(
+        `${file}${encryptedSuffix}: cannot be decrypted, got ${error.reason}`,
+        `repeat the command, with the state and hybrid:keyNumbers of the cluster that wrote it. If the error persists, move the file out of ${this.name} in the bucket`,
+      );
+    });
+  });
 
   async #read(path: string): Promise<Buffer> {
     const { bytes } = await this.#download(path);
@@ -145,7 +182,7 @@ export class Archive {
   #damaged(path: string): Error {
     const others = path.includes(".history") ? " and all WAL that begins with its number" : "";
     return new FixableError(
-      `${this.name}/${path}: is damaged`,
+      `${this.name}/${path}${this.isEncrypted(path) ? encryptedSuffix : ""}: is damaged`,
       `move the file${others} out of ${this.name} in the bucket, and repeat the command`,
     );
   }

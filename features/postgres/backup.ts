@@ -4,17 +4,18 @@ import { nameOf } from "../../cli/stack/cluster/objects";
 import { FixableError } from "../../config/base/fixableError";
 import type { BucketSettings } from "../../config/sections/bucket";
 import type { ObjectStore } from "../../config/base/kubernetes/kinds/cloudNativePg";
-import { barmanApi, folderOf, storeName, storeSpec } from "./backups";
+import { withoutSuffix } from "./archive";
+import { barmanApi, destinationOf, folderOf, storeName } from "./backups";
 import { backUp } from "./baseBackup";
 import { archiverSize } from "./chart";
 import { type Cluster, clustersOf } from "./clusters";
 import { cnpgApi, scratchName } from "./databases";
 import { compareEnd } from "./liveEnd";
-import { archiveNow, removeRecovery, type Source, uploadError } from "./recovery";
+import { archiveNow, removeRecovery, uploadError } from "./recovery";
 import { createCopies, dropCopies, rehearse, swapCopies } from "./restore";
 import type { Postgres } from "./schema";
 import { pathOf, Session } from "./session";
-import { openArchive, planSource } from "./source";
+import { openArchive, type PlannedSource, planSource, recordTest } from "./source";
 
 interface Archive {
   readonly context: BackupContext;
@@ -29,7 +30,8 @@ async function baseBackups(
   { context, bucket }: Archive,
   cluster: Cluster,
 ): Promise<readonly Backup[]> {
-  const files = await bucketFiles(context, bucket, "/*/*", `${folderOf(cluster)}/base`);
+  const stored = await bucketFiles(context, bucket, "/*/*", `${folderOf(cluster)}/base`);
+  const files = stored.map((file) => ({ ...file, id: withoutSuffix(file.id) }));
   return files.flatMap(({ id: path, sizeBytes = 0 }) => {
     const [id = "", name] = path.split("/");
     const info = files.find((file) => file.id === `${id}/backup.info`);
@@ -48,7 +50,7 @@ function holderOf(archive: Archive, tested: Cluster, owner: string): Holder {
   const { context, own, bucket, store } = archive;
   const cluster = { ...tested, databases: tested.databases.filter(({ app }) => app === owner) };
   /** @param isBehind the bucket lacks the newest WAL */
-  const sourceAt = async ({ time }: Backup, isBehind = false): Promise<Source> => {
+  const sourceAt = async ({ time }: Backup, isBehind = false): Promise<PlannedSource> => {
     const source = await planSource(context, cluster, { bucket }, time);
     const isEarly = isBehind && Date.parse(source.time) < Date.parse(time);
     if (source.gap === undefined && !isEarly) return source;
@@ -98,12 +100,9 @@ function holderOf(archive: Archive, tested: Cluster, owner: string): Holder {
       const needed = Math.ceil((await neededBytes().catch(() => 0)) / 2 ** 30);
       const storage = { ...tested.storage, sizeGiB: Math.max(needed, tested.storage.sizeGiB) };
       const databases = tested.databases.filter(({ app }) => owners?.includes(app) ?? true);
-      await rehearse(
-        new Session(context, log),
-        { ...tested, storage, databases },
-        own,
-        await sourceAt(backup),
-      );
+      const source = await sourceAt(backup);
+      await rehearse(new Session(context, log), { ...tested, storage, databases }, own, source);
+      await recordTest(context, source);
     },
   };
   if (cluster.databases.length === 0) return holder;
@@ -140,7 +139,7 @@ async function find(context: BackupContext, owner?: string): Promise<readonly Ho
     pathOf(barmanApi, "objectstores", storeName),
   );
   if (store === undefined) return [];
-  const expected = storeSpec(bucket).configuration.destinationPath;
+  const expected = destinationOf(bucket);
   const found = store.spec?.configuration?.destinationPath ?? "";
   if (found !== expected) {
     throw new FixableError(

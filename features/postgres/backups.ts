@@ -1,4 +1,5 @@
 import { resourcesOf } from "../../catalog/values";
+import { bucketEndpointAnnotation } from "../../config/model/backups/archive";
 import { backupFolder } from "../../config/model/backups/destination";
 import { settingOf } from "../../config/sections/backup";
 import type { BucketSettings } from "../../config/sections/bucket";
@@ -6,7 +7,6 @@ import {
   keepAnnotation,
   type PlannedBackup,
   type PlannedObject,
-  type PlannedSecret,
 } from "../../config/model/features/plan";
 import type { CoreSettings } from "../../config/sections/settings";
 import { archiverSize } from "./chart";
@@ -17,14 +17,16 @@ export const barmanApi = "barmancloud.cnpg.io/v1";
 export const pluginName = "barman-cloud.cloudnative-pg.io";
 export const storeName = "backups";
 
-export const bucketSecret: PlannedSecret = {
-  name: "bucket",
-  namespace,
-  keys: { accessKeyId: "backupAccessKeyId", secretKey: "backupSecretKey" },
-};
+/** Has the key of the bucket. */
+export const bucketSecret = { name: "bucket", namespace } as const;
 
-/** Has the private roots of the bucket. */
-export const rootsSecret = { name: "bucket-roots", key: "ca.crt" } as const;
+/** The S3 server on each node, through which Barman reaches the bucket. */
+export const archiveServer = { name: "archive", port: 7480 } as const;
+
+export const archiveHost = `${archiveServer.name}.${namespace}.svc`;
+
+/** Has Barman's login at that server. */
+export const loginSecret = { name: "archive-login", user: "barman" } as const;
 
 /** The section, with the folder of `hybrid:backup` unless it names a bucket. */
 export function withBackup(own: Postgres, core: CoreSettings): Postgres {
@@ -48,41 +50,51 @@ export const archiverOf = (cluster: Archived) => ({
   parameters: { barmanObjectName: storeName, serverName: folderOf(cluster) },
 });
 
+export const destinationOf = ({ bucket, prefix }: BucketSettings): string =>
+  `s3://${bucket}/${prefix}`;
+
+/** The server answers only when the bucket has the data. */
+const patience = "--read-timeout=900";
+
 /** How to reach the bucket. Without a retention policy, the plugin deletes nothing there. */
-export function storeSpec({ bucket, prefix, endpoint, region, ca }: BucketSettings) {
-  const key = (name: string) => ({ name: bucketSecret.name, key: name });
-  const variables = {
-    AWS_DEFAULT_REGION: region,
-    // Many S3 services reject the checksums that boto3 sends by default.
-    AWS_REQUEST_CHECKSUM_CALCULATION: "when_required",
-    AWS_RESPONSE_CHECKSUM_VALIDATION: "when_required",
-  };
+export function storeSpec(bucket: BucketSettings) {
+  const key = (name: string) => ({ name: loginSecret.name, key: name });
+  // The server supports no checksums of multipart uploads.
+  const variables = ["AWS_REQUEST_CHECKSUM_CALCULATION", "AWS_RESPONSE_CHECKSUM_VALIDATION"];
   return {
     configuration: {
-      destinationPath: `s3://${bucket}/${prefix}`,
-      endpointURL: endpoint.replace(/\/+$/, ""),
-      ...(ca !== undefined && { endpointCA: rootsSecret }),
+      destinationPath: destinationOf(bucket),
+      endpointURL: `http://${archiveHost}:${archiveServer.port}`,
       s3Credentials: { accessKeyId: key("accessKeyId"), secretAccessKey: key("secretKey") },
-      wal: { compression: "gzip" },
-      data: { compression: "gzip", immediateCheckpoint: true },
+      wal: { compression: "gzip", archiveAdditionalCommandArgs: [patience] },
+      data: {
+        compression: "gzip",
+        immediateCheckpoint: true,
+        // The server keeps a part in memory that arrives before its turn.
+        jobs: 1,
+        // It uploads at most 10,000 parts of 5 MiB to one file.
+        additionalCommandArgs: [patience, "--max-archive-size=40GB"],
+      },
     },
     instanceSidecarConfiguration: {
-      env: Object.entries(variables).map(([name, value]) => ({ name, value })),
+      env: variables.map((name) => ({ name, value: "when_required" })),
       resources: resourcesOf(archiverSize),
     },
   };
 }
 
-/** Instances get the region and the roots only at their start, and the operator restarts them only if their cluster changes. */
-export const archiveAnnotation = ({ region, ca }: BucketSettings): Record<string, string> => ({
-  "hybrid.cluster/archive": `${region}, ${ca === undefined ? "public" : "private"} roots`,
-});
-
 export const objectStore = (bucket: BucketSettings): PlannedObject => ({
   apiVersion: barmanApi,
   kind: "ObjectStore",
-  // A cluster cannot work without it, and clusters are kept.
-  metadata: { name: storeName, namespace, annotations: keepAnnotation },
+  metadata: {
+    name: storeName,
+    namespace,
+    // A cluster cannot work without it, and clusters are kept.
+    annotations: {
+      ...keepAnnotation,
+      [bucketEndpointAnnotation]: bucket.endpoint.replace(/\/+$/, ""),
+    },
+  },
   spec: storeSpec(bucket),
 });
 
@@ -113,7 +125,7 @@ export const plannedBackup = (cluster: Archived, bucket?: BucketSettings): Plann
   name: `base backups of ${cluster.name}`,
   path: bucket === undefined ? "postgres.backup" : settingOf(bucket, "postgres.backup"),
   bucket,
-  pattern: `/${folderOf(cluster)}/base/*/data.tar.gz`,
+  pattern: `/${folderOf(cluster)}/base/*/data.tar.gz*`,
   command: "hybrid postgres backup",
   schedule: { kind: "ScheduledBackup", namespace, name: cluster.name },
 });

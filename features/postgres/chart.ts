@@ -73,4 +73,7 @@ export const barmanCloud = {
 } as const satisfies InstalledChart;
 
 /** The container of the plugin. It needs the limit during a base backup. */
-export const archiverSize = size(10, 64, 512);
+export const archiverSize = size(10, 40, 384);
+
+/** The server that encrypts the archive. It needs some MiB for each upload, whatever its size. */
+export const archiveServerSize = size(10, 24, 128);

@@ -6,7 +6,7 @@ import { topologyOf } from "../../config/model/nodes/topology";
 import { volumeClassOf } from "../../config/model/storage/volumeClasses";
 import type { CoreSettings, Settings } from "../../config/sections/settings";
 import { onSite, siteLabelKey } from "../../config/base/kubernetes/siteLabel";
-import { archiveAnnotation, archiverOf } from "./backups";
+import { archiverOf } from "./backups";
 import { cloudNativePg, images } from "./chart";
 import { reservedConnections } from "./connections";
 import {
@@ -121,7 +121,6 @@ export function clusterObject(cluster: Cluster, own: Postgres): PlannedObject {
       annotations: {
         ...keepAnnotation,
         ...reserveAnnotation(cluster.image),
-        ...(own.backup && archiveAnnotation(own.backup)),
         "pulumi.com/waitFor": "condition=Ready",
       },
     },

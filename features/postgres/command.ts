@@ -6,7 +6,7 @@ import type { BucketSettings } from "../../config/sections/bucket";
 import { dnsLabel } from "../../config/sections/values/formats";
 import type { ObjectStore } from "../../config/base/kubernetes/kinds/cloudNativePg";
 import { formatValue } from "../../config/problems/problem";
-import { barmanApi, storeName, storeSpec } from "./backups";
+import { barmanApi, destinationOf, storeName } from "./backups";
 import { backUp } from "./baseBackup";
 import { type Cluster, clustersOf } from "./clusters";
 import { majorVersionOf } from "./databases";
@@ -75,7 +75,7 @@ function bucketOf({ backup }: Postgres): BucketSettings {
 /** @throws UsageError in another stack's cluster, or in one whose archive is not that of the stack file */
 async function openSession(invocation: Invocation, bucket: BucketSettings): Promise<Session> {
   await invocation.cluster.announce();
-  const expected = storeSpec(bucket).configuration.destinationPath;
+  const expected = destinationOf(bucket);
   const store: ObjectStore | undefined = await invocation.cluster.find(
     pathOf(barmanApi, "objectstores", storeName),
   );

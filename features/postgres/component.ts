@@ -1,23 +1,17 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { jobs } from "../../catalog/containers";
-import { images } from "../../catalog/images";
 import { resourcesOf } from "../../catalog/values";
 import type { FeatureComponent } from "../../components/features/context";
-import { createSecret, generatePassword } from "../../components/features/secrets";
-import {
-  bucketEnvironment,
-  bucketFolder,
-  trustScript,
-} from "../../components/uploads/bucketUpload";
+import { generatePassword } from "../../components/features/secrets";
+import { bucketFolder } from "../../components/uploads/bucketUpload";
 import { snapshotJob, snapshotUser } from "../../components/uploads/snapshotJob";
-import { unprivileged } from "../../components/workloads/unprivileged";
 import type { BucketSettings } from "../../config/sections/bucket";
-import { canonicalRoots } from "../../config/model/network/trustedRoots";
 import { topologyOf } from "../../config/model/nodes/topology";
 import type { Settings } from "../../config/sections/settings";
 import { onSite } from "../../config/base/kubernetes/siteLabel";
-import { bucketSecret, folderOf, rootsSecret } from "./backups";
+import { archiveContainer, createArchiveServer } from "./archiveServer";
+import { folderOf } from "./backups";
 import { clustersOf } from "./clusters";
 import { connectionOf, databasesOf, namespace, passwordSecret, retentionJob } from "./databases";
 import { databaseSecret } from "./requests";
@@ -29,20 +23,15 @@ function retentionArgs(
   bucket: BucketSettings,
   settings: Settings,
 ): k8s.batch.v1.CronJobArgs {
-  const script = trustScript(bucket) + retentionScript(bucket, settings.appBackups);
-  const keys = { accessKeyId: "accessKeyId", secretKey: "secretKey" };
+  const common = archiveContainer(bucket, retentionScript(bucket, settings.appBackups), {
+    FOLDER: bucketFolder(bucket),
+    DECRYPTED: `archive:${bucket.prefix}/`,
+  });
   const container = {
+    ...common,
     name: "rclone",
-    image: images.rclone,
-    command: ["/bin/sh", "-c", script, "sh", ...clustersOf(own, settings).map(folderOf)],
-    env: [
-      { name: "HOME", value: "/work" },
-      { name: "FOLDER", value: bucketFolder(bucket) },
-      ...bucketEnvironment(bucket, bucketSecret.name, keys),
-    ],
+    command: [...common.command, "sh", ...clustersOf(own, settings).map(folderOf)],
     resources: resourcesOf(jobs.claimSearch),
-    securityContext: unprivileged,
-    volumeMounts: [{ name: "work", mountPath: "/work" }],
   };
   const spec = snapshotJob(bucket.cron, {
     nodeSelector: onSite(topologyOf(settings).core),
@@ -54,8 +43,9 @@ function retentionArgs(
   return { metadata: { name: retentionJob, namespace }, spec };
 }
 
-/** Generates the password of each database, for the operator and for its user. Adds the retention of the backups. */
-const component: FeatureComponent<Postgres> = ({ name, own, settings, opts }) => {
+/** Generates the password of each database, for the operator and for its user. Adds the encryption and the retention of the backups. */
+const component: FeatureComponent<Postgres> = (context) => {
+  const { name, own, settings, opts } = context;
   const created = databasesOf(settings).map((database) => {
     const { app, name: user } = database;
     const password = generatePassword({ name, opts }, app, 40);
@@ -80,17 +70,9 @@ const component: FeatureComponent<Postgres> = ({ name, own, settings, opts }) =>
       retentionArgs(own, own.backup, settings),
       opts,
     );
-  const roots = canonicalRoots(own.backup?.ca);
-  const ofRoots = roots
-    ? createSecret(
-        // Instances mount it, and they outlast the feature.
-        { name, opts: { ...opts, retainOnDelete: true } },
-        { name: rootsSecret.name, namespace },
-        { [rootsSecret.key]: roots },
-      )
-    : [];
+  const servers = own.backup ? createArchiveServer(context, own.backup) : [];
   return {
-    dependencies: created.map(({ secret }) => secret).concat(ofRoots),
+    dependencies: [...created.map(({ secret }) => secret), ...servers],
     sharedSecrets: created.map(({ copy }) => copy),
   };
 };

@@ -1,11 +1,19 @@
 import { archiverLog } from "../../cli/health/backupSteps";
-import { type Check, type Finding, ok, problem, unknown } from "../../cli/health/checks/check";
+import {
+  type Check,
+  type CheckContext,
+  type Finding,
+  ok,
+  problem,
+  unknown,
+} from "../../cli/health/checks/check";
 import { deployedCluster } from "../../cli/health/doctor/deployedCluster";
 import { judgedBackups } from "../../cli/health/doctor/judgedBackups";
 import { isUndeployed } from "../../cli/health/doctor/undeployed";
 import { messageOf } from "../../config/base/messageOf";
 import type { SyncResult } from "../../config/base/processes";
-import { archiveAges, inPrimary } from "./backups";
+import { clearBases, testedFile } from "../../migrations/backups/clearArchive";
+import { archiveAges, folderOf, inPrimary } from "./backups";
 import { clustersOf } from "./clusters";
 import { namespace } from "./databases";
 import { fullDiskRunbook, volumePath } from "./reserve";
@@ -54,6 +62,26 @@ async function checkDisk(kubectl: Exec, exec: Exec, cluster: string): Promise<Fi
   return problem(subject, `${percent} % used; PostgreSQL stops when it is full`, fix);
 }
 
+/** One finding for each folder with unencrypted base backups. */
+async function checkEncryption(context: CheckContext, own: Postgres): Promise<readonly Finding[]> {
+  const { backup } = own;
+  if (backup === undefined) return [];
+  const bucket = context.bucket.folder(backup);
+  const foldersWith = async (file: string): Promise<readonly string[]> =>
+    (await bucket.files(`/*-pg*/${file}`)).map(({ path }) => path.replace(/\/.*/, ""));
+  const folders = new Set(await foldersWith(clearBases));
+  const tested = folders.size > 0 ? await foldersWith(testedFile) : [];
+  const used = clustersOf(own, context.settings).map(folderOf);
+  return [...folders].map((folder) => {
+    const subject = `unencrypted backups in ${backup.bucket}/${backup.prefix}/${folder}`;
+    if (!used.includes(folder))
+      return problem(subject, "they never expire", "delete that folder once you need none of them");
+    if (tested.includes(folder)) return ok(subject, "they expire by the retention");
+    const fix = "after 'hybrid up', run: hybrid postgres backup && hybrid backup --test";
+    return problem(subject, "they stay until an encrypted backup has passed a test", fix);
+  });
+}
+
 const primaries: Check = {
   name: "postgres",
   run: async (context) => {
@@ -83,7 +111,9 @@ const primaries: Check = {
         (await isUndeployed(context, { kind: "Cluster", namespace, name }));
       return isNew ? [ok(name, "not deployed yet")] : found;
     });
-    return (await Promise.all(findings)).flat();
+    // The check of the base backups reports a bucket that cannot be listed.
+    const unencrypted = checkEncryption(context, own).catch(() => []);
+    return (await Promise.all([...findings, unencrypted])).flat();
   },
 };
 

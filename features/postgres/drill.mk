@@ -2,12 +2,12 @@ CNPG_MODULES := github.com/cloudnative-pg
 BARMAN := .tools/postgres/barman-3.19.1-py3-none-any.whl
 
 TOOLS_postgres := $(BIN)/cloudnative-pg .tools/postgres/cloudnative-pg.yaml
-TOOLS_barman := .tools/postgres/barman.zip .tools/postgres/plugin-barman-cloud.yaml \
+TOOLS_barman := $(BIN)/pinned-rclone .tools/postgres/barman.zip .tools/postgres/plugin-barman-cloud.yaml \
 	$(call controller,plugin-barman-cloud,$(CNPG_MODULES)/plugin-barman-cloud/cmd/manager,config/crd/bases)
 
 # The programs of the drills `restore-databases` and `restore-package`, which run no container of PostgreSQL.
 POSTGRES_SERVER := .tools/postgres/server
-TOOLS_postgres-server := $(POSTGRES_SERVER)/bin/postgres .tools/postgres/barman.zip
+TOOLS_postgres-server := $(POSTGRES_SERVER)/bin/postgres .tools/postgres/barman.zip $(BIN)/pinned-rclone
 
 $(POSTGRES_SERVER)/bin/postgres:
 	@$(STEP) postgres "installing PostgreSQL" "$(AGAIN)" tools/scripts/condaForge.sh "$(CURDIR)/$(POSTGRES_SERVER)" \
@@ -33,3 +33,7 @@ $(BARMAN):
 .tools/postgres/barman.zip: $(BARMAN)
 	@rm -rf $@.d && python3 -m zipfile -e $< $@.d && python3 -m compileall -qq -b --invalidation-mode unchecked-hash -d /barman.zip/barman $@.d/barman
 	@python3 -m zipfile -c $@ $@.d/barman && rm -r $@.d
+
+# The rclone of Debian has no S3 server, and that of conda-forge keeps each base backup in memory.
+$(BIN)/pinned-rclone: $(wildcard tools/go/rclone/*) | go
+	@$(STEP) rclone "building rclone (minutes, once)" "$(AGAIN)" $(call go_build,tools/go/rclone,-ldflags "-s -w" .)

@@ -123,11 +123,17 @@ function storeOf(cluster: Cluster, own: Postgres): Store {
   const { name, databases } = cluster;
   const users = databases.map(({ app }) => app);
   const isIndependent = appOf(cluster) !== undefined;
-  const archiveOf = once(
-    async ({ bucket }: BucketContext) =>
+  const archiveOf = once(async ({ bucket, archiveKey = "" }: BucketContext) => {
+    const options = { isTransfer: true };
+    return (
       own.backup &&
-      Archive.open(bucket.folder(own.backup, { isTransfer: true }), folderOf(cluster)),
-  );
+      Archive.open(
+        bucket.folder(own.backup, options),
+        bucket.decrypted(own.backup, () => Promise.resolve(archiveKey), options),
+        folderOf(cluster),
+      )
+    );
+  });
   return {
     name,
     title: `PostgreSQL${users.length > 0 ? ` of ${users.join(", ")}` : ""}`,

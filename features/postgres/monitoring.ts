@@ -32,12 +32,24 @@ const down: Alert = {
   summary: "The PostgreSQL cluster {{ $labels.database }} has no primary.",
 };
 
+const waitingSegments = byCluster(
+  'cnpg_collector_pg_wal_archive_status{value="ready"} and on (pod) cnpg_pg_replication_in_recovery == 0',
+);
+
 const walWaits: Alert = {
   name: "WalArchiveBehind",
-  expr: `${byCluster('cnpg_collector_pg_wal_archive_status{value="ready"} and on (pod) cnpg_pg_replication_in_recovery == 0')} > 0`,
+  expr: `${waitingSegments} > 0`,
   minutes: 30,
   severity: "critical",
   summary: "{{ $value }} WAL segments of {{ $labels.database }} wait for the bucket.",
+};
+
+/** An import can fill a disk before `walWaits` fires. 32 segments have 512 MiB. */
+const walPilesUp: Alert = {
+  ...walWaits,
+  expr: `${waitingSegments} >= 32`,
+  minutes: 1,
+  labels: { backlog: "large" },
 };
 
 /** @param limits by the value of `label`, which is a regular expression */
@@ -117,6 +129,7 @@ export function monitoringOf(
       ...(backup
         ? [
             walWaits,
+            walPilesUp,
             backupTooOld(data, newest, backup.cron),
             backupFailed(data, `${byCluster(lastFailure)} > ${byCluster(lastBackup)}`),
           ]

@@ -16,8 +16,14 @@ import { topologyOf } from "../../config/model/nodes/topology";
 import type { CoreSettings } from "../../config/sections/settings";
 import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { monitored } from "../monitoring/requests";
-import { bucketSecret, objectStore, plannedBackup, scheduledBackup } from "./backups";
-import { archiverSize, barmanCloud, cloudNativePg, operatorVersion } from "./chart";
+import { objectStore, plannedBackup, scheduledBackup } from "./backups";
+import {
+  archiverSize,
+  archiveServerSize,
+  barmanCloud,
+  cloudNativePg,
+  operatorVersion,
+} from "./chart";
 import { appOf, type Cluster, clusterObject, clustersOf, networkPolicy } from "./clusters";
 import { burstWarnings, roleConnections } from "./connections";
 import {
@@ -147,6 +153,12 @@ const podsOf = ({ name, memoryMiB }: Cluster, { backup }: Postgres): PlannedPods
   },
 });
 
+const archiveServers: PlannedPods = {
+  name: "encryption of PostgreSQL's archive",
+  placement: "every",
+  size: archiveServerSize,
+};
+
 const dataOf = ({ name, databases, storage }: Cluster, own: Postgres): readonly DataEntry[] =>
   databases.map(({ app }) => ({
     name: `database of ${app}`,
@@ -157,7 +169,6 @@ const dataOf = ({ name, databases, storage }: Cluster, own: Postgres): readonly 
     backup: savedIn(own.backup, "postgres.backup", {
       by: "barman",
       restore: "hybrid postgres restore",
-      isReadable: true,
     }),
   }));
 
@@ -200,7 +211,6 @@ export function planPostgres(
   return {
     namespaces,
     namespaceLabels: Object.fromEntries(namespaces.map((name) => [name, restricted])),
-    secrets: backup ? [bucketSecret] : [],
     prerequisites: clusters.flatMap((cluster) => [
       networkPolicy(cluster),
       ...drainObjects(cluster),
@@ -218,7 +228,10 @@ export function planPostgres(
     data: clusters.flatMap((cluster) => dataOf(cluster, own)),
     backups: clusters.map((cluster) => plannedBackup(cluster, backup)),
     asks: monitored(monitoringOf(own, core, clusters), enabled),
-    operatorPods: clusters.map((cluster) => podsOf(cluster, own)),
+    operatorPods: [
+      ...clusters.map((cluster) => podsOf(cluster, own)),
+      ...(backup ? [archiveServers] : []),
+    ],
     fixedSettings: clusters.flatMap((cluster) => fixedSettingsOf(cluster, own)),
     warnings: clusters.flatMap((cluster) => burstWarnings(cluster, own)),
     summary: [

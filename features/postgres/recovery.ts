@@ -2,10 +2,10 @@ import { mayPass } from "../../cli/base/wait";
 import { FixableError } from "../../config/base/fixableError";
 import type { BucketSettings } from "../../config/sections/bucket";
 import type { PlannedObject } from "../../config/model/features/plan";
-import { type JsonObject, objectAt, textAt } from "../../config/base/json";
+import { type JsonObject, mergeJson, objectAt, textAt } from "../../config/base/json";
 import type { PersistentVolumeClaim, Pod } from "../../config/base/kubernetes/kinds/builtIn";
 import type { PostgresCluster } from "../../config/base/kubernetes/kinds/cloudNativePg";
-import { barmanApi, closeSegment, folderOf, pluginName, storeSpec } from "./backups";
+import { barmanApi, closeSegment, destinationOf, folderOf, pluginName, storeName } from "./backups";
 import { type Cluster, clusterObject, networkPolicy } from "./clusters";
 import { cnpgApi, namespace } from "./databases";
 import { differenceFrom } from "./reached";
@@ -29,12 +29,16 @@ export interface Source {
   readonly image?: string | undefined;
 }
 
+/** @param store the deployed `ObjectStore`, whose way to the bucket exists */
 function recoveryObjects(
   name: string,
   cluster: Cluster,
   own: Postgres,
   source: Source,
+  store: JsonObject,
 ): readonly PlannedObject[] {
+  const configuration = { destinationPath: destinationOf(source.bucket) };
+  const storeSpec = mergeJson(objectAt(store, "spec"), { configuration });
   const metadata = { name, namespace };
   const { image = cluster.image } = source;
   const single = { ...cluster, name, image, instances: 1, databases: [] };
@@ -43,7 +47,7 @@ function recoveryObjects(
   const { spec }: PostgresCluster = object as JsonObject;
   return [
     { ...networkPolicy(single, cluster.name), metadata },
-    { apiVersion: barmanApi, kind: "ObjectStore", metadata, spec: storeSpec(source.bucket) },
+    { apiVersion: barmanApi, kind: "ObjectStore", metadata, spec: storeSpec },
     {
       ...object,
       metadata,
@@ -209,7 +213,9 @@ export async function withRecovery(
   await removeRecovery(session.uninterrupted, name);
   try {
     session.log(`recovering ${cluster.name} in the temporary cluster ${name} …`);
-    await session.create(...recoveryObjects(name, cluster, own, source));
+    const path = pathOf(barmanApi, "objectstores", storeName);
+    const store = objectAt(await session.context.cluster.ask({ method: "GET", path }));
+    await session.create(...recoveryObjects(name, cluster, own, source, store));
     const folder = folderOf({ ...cluster, image: source.image ?? cluster.image });
     await awaitRecovery(session, name, recoveryFix(folder, source.target), cluster.name);
     await requireTarget(session, name, source.target, cluster.name);

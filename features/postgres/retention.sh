@@ -31,7 +31,11 @@ function isComplete(id,   n) {
     if (!hasWal[sprintf("%s%08X%08X", substr(first[id], 1, 9), int(n / 256), n % 256)]) return 0
   return hasData[id]
 }
-{ files[NR] = $0 }
+function expired(file) {
+  if (isTested || file ~ /[.]bin$/) print file
+}
+{ files[NR] = $0; sub(/[.]bin$/, "") }
+$0 == "__TESTED__" { isTested = 1 }
 /^base\/[^\/]*\/backup.info$/ {
   read($0)
   if (info["status"] != "DONE") next
@@ -66,23 +70,23 @@ END {
   }
   for (i = 1; i <= NR; i++) {
     split(files[i], part, "/")
-    if (part[1] == "base" && part[2] < anchor && !kept[part[2]]) print files[i]
-    if (part[1] == "wals" && part[3] != "" && "w" substr(part[3], 1, 24) < needed) print files[i]
+    if (part[1] == "base" && part[2] < anchor && !kept[part[2]]) expired(files[i])
+    if (part[1] == "wals" && part[3] != "" && "w" substr(part[3], 1, 24) < needed) expired(files[i])
   }
 }
 AWK
 expire() {
   rm -rf catalog && mkdir catalog &&
     rclone lsf --recursive --files-only --min-size 1b "$1" >listed &&
-    rclone copy --include '/base/*/backup.info' --include '/wals/*.history.gz' "$1" catalog &&
+    rclone copy --include '/base/*/backup.info' --include '/wals/*.history.gz' "$2" catalog &&
     find catalog -name '*.gz' -exec gunzip {} + &&
     sort listed | awk -F / -v days="${retention%d}" -v now="$(date +%s)" -f expired.awk >expired || return
   echo "$1: $(wc -l <expired) files have expired"
   [ -s expired ] || return 0
   # Without its backup.info, a half-deleted base backup does not count.
-  sed -n '/backup.info$/p' expired >infos
+  sed -n '/backup.info/p' expired >infos
   { [ ! -s infos ] || rclone delete --files-from-raw infos "$1"; } && rclone delete --files-from-raw expired "$1"
 }
 code=0
-for name in "$@"; do expire "$FOLDER/$name" || code=1; done
+for name in "$@"; do expire "$FOLDER/$name" "$DECRYPTED$name" || code=1; done
 exit "$code"

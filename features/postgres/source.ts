@@ -1,9 +1,12 @@
 import type { Backup } from "../../cli/backups/data/holder";
+import type { FolderOptions } from "../../cli/stack/bucket/bucket";
 import { secretText } from "../../cli/stack/cluster/objects";
 import type { StackContext } from "../../cli/stack/context";
 import { FixableError } from "../../config/base/fixableError";
-import { objectAt } from "../../config/base/json";
+import { objectAt, textAt } from "../../config/base/json";
 import type { Secret } from "../../config/base/kubernetes/kinds/builtIn";
+import { archiveKeySecret } from "../../config/model/backups/archive";
+import { testedFile } from "../../migrations/backups/clearArchive";
 import { Archive } from "./archive";
 import { bucketSecret, folderOf } from "./backups";
 import type { Cluster } from "./clusters";
@@ -11,19 +14,50 @@ import type { Source } from "./recovery";
 import { pathOf } from "./session";
 import { planTarget } from "./target";
 
-/** Reads the bucket with the key of the cluster, so it needs no passphrase. */
-export async function openArchive(
-  context: Pick<StackContext, "cluster" | "bucket">,
-  bucket: Source["bucket"],
-  name: string,
-): Promise<Archive> {
-  const path = pathOf("v1", "secrets", bucketSecret.name);
-  const secret: Secret = objectAt(await context.cluster.ask({ method: "GET", path }));
+type ArchiveContext = Pick<StackContext, "cluster" | "bucket">;
+
+const readSecret = async ({ cluster }: ArchiveContext, name: string): Promise<Secret> =>
+  objectAt(await cluster.ask({ method: "GET", path: pathOf("v1", "secrets", name) }));
+
+/** With the key of the cluster, so it needs no passphrase. */
+async function folderOptions(context: ArchiveContext): Promise<FolderOptions> {
+  const secret = await readSecret(context, bucketSecret.name);
   const keys = {
     accessKeyId: secretText(secret, "accessKeyId"),
     secretKey: secretText(secret, "secretKey"),
   };
-  return Archive.open(context.bucket.folder(bucket, { keys, isTransfer: true }), name);
+  return { keys, isTransfer: true };
+}
+
+export async function openArchive(
+  context: ArchiveContext,
+  bucket: Source["bucket"],
+  name: string,
+): Promise<Archive> {
+  const options = await folderOptions(context);
+  const key = async (): Promise<string> =>
+    secretText(await readSecret(context, archiveKeySecret.name), archiveKeySecret.key);
+  return Archive.open(
+    context.bucket.folder(bucket, options),
+    context.bucket.decrypted(bucket, key, options),
+    name,
+  );
+}
+
+export interface PlannedSource extends Source, Backup {
+  readonly target: Source["target"];
+  readonly archive: Archive;
+}
+
+/** Lets the unencrypted files of an archive expire, if a test has just restored from an encrypted base backup. */
+export async function recordTest(
+  context: ArchiveContext,
+  { archive, bucket, target }: PlannedSource,
+): Promise<void> {
+  const base = textAt(target, "backupID");
+  if (!archive.hasClearData || !archive.isEncrypted(`base/${base}/data.tar.gz`)) return;
+  const folder = context.bucket.folder(bucket, await folderOptions(context));
+  await folder.write(`${archive.name}/${testedFile}`, Buffer.from(`${base}\n`));
 }
 
 /**
@@ -33,13 +67,14 @@ export async function openArchive(
  * @throws Error unless a base backup precedes that moment
  */
 export async function planSource(
-  context: Pick<StackContext, "cluster" | "bucket">,
+  context: ArchiveContext,
   cluster: Cluster,
   { bucket, image = cluster.image }: Omit<Source, "target">,
   until: string | undefined,
-): Promise<Source & Backup> {
+): Promise<PlannedSource> {
   const name = folderOf({ ...cluster, image });
-  const found = await planTarget(await openArchive(context, bucket, name), { until });
+  const archive = await openArchive(context, bucket, name);
+  const found = await planTarget(archive, { until });
   const place = `${bucket.bucket}/${bucket.prefix}/${name}`;
   if (found?.target === undefined)
     throw new FixableError(
@@ -52,5 +87,5 @@ export async function planSource(
       `choose ${found.time} or a later moment`,
     );
   }
-  return { ...found, target: found.target, bucket, image };
+  return { ...found, target: found.target, bucket, image, archive };
 }

@@ -2,6 +2,7 @@ import { repositoryKey } from "../../../components/backup/key";
 import { platformSecret } from "../../../components/backup/names";
 import { statedValues } from "../../../components/keys/storedValues";
 import { ageKey, ageKeyPair } from "../../../config/base/secrets/ageIdentity";
+import { archiveKey, archiveKeySecret } from "../../../config/model/backups/archive";
 import { backupNamespace } from "../../../config/model/backups/server";
 import { deriveKey } from "../../../config/base/secrets/derive";
 import { keyNumberOf } from "../../../config/sections/keyNumbers";
@@ -11,7 +12,7 @@ import type { BucketContext } from "../loss/loss";
 import { extended, type StackContext } from "../../stack/context";
 import { outputsOf, type Resource } from "../../stack/state/resources";
 
-type Keys = Pick<BucketContext, "identity" | "repositoryKeys">;
+type Keys = Pick<BucketContext, "identity" | "repositoryKeys" | "archiveKey">;
 
 /** @param resources of the decrypted state */
 export function bucketContextOf<Run extends Pick<StackContext, "settings">>(
@@ -19,7 +20,7 @@ export function bucketContextOf<Run extends Pick<StackContext, "settings">>(
   resources: readonly Resource[],
 ): Omit<Run, keyof Keys> & Keys {
   const seed = seedIn(resources);
-  const derived = (id: typeof ageKey | typeof repositoryKey): string | undefined =>
+  const derived = (id: readonly [string, string]): string | undefined =>
     seed &&
     deriveKey(seed, id[0], id[1], keyNumberOf(run.settings.keyNumbers, id[0], id[1])).toString(
       "hex",
@@ -40,5 +41,9 @@ export function bucketContextOf<Run extends Pick<StackContext, "settings">>(
     key: deployed(platformSecret.key) ?? derived(repositoryKey) ?? "",
     oldPassword: oldPasswordIn(withOutputs, deployed),
   };
-  return extended(run, { identity: age && ageKeyPair(age).identity, repositoryKeys });
+  return extended(run, {
+    identity: age && ageKeyPair(age).identity,
+    repositoryKeys,
+    archiveKey: stated(archiveKeySecret) ?? derived(archiveKey),
+  });
 }

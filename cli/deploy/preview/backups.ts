@@ -137,15 +137,9 @@ export function backupLines(settings: Settings, apps?: readonly string[]): reado
       return wrapped(items.with(-1, `${items.at(-1) ?? ""}: ${reason}`));
     },
   );
-  const isReadable = inventory.some(({ backup }) => backup.by !== "nothing" && backup.isReadable);
   return [
     ...saved,
     ...(apps ? [] : downloadLines(inventory, settings)),
-    ...(isReadable && !apps
-      ? [
-          "not encrypted: the archive of PostgreSQL. The bucket's key reads it (docs/operate/backups.md#keys)",
-        ]
-      : []),
     ...(others.length > 0 ? ["not backed up:", ...others] : []),
     ...halfSaved(inventory, settings),
   ];

@@ -1,11 +1,18 @@
 import { rootCertificates } from "node:tls";
 import { isDeepStrictEqual } from "node:util";
 import { bucketFolder, bucketVariables } from "../../../components/uploads/bucketUpload";
+import {
+  bucketRoot,
+  encryptedRoot,
+  encryptionVariables,
+  passwordVariable,
+} from "../../../components/uploads/encryptedBucket";
 import type { BucketSettings } from "../../../config/sections/bucket";
 import { canonicalRoots } from "../../../config/model/network/trustedRoots";
 import { type Json, numberAt, objectsAt, textAt } from "../../../config/base/json";
 import type { RunResult } from "../../../config/base/processes";
 import type { RunProgram } from "../../base/machine";
+import { once } from "../../base/once";
 import { UnavailableError } from "../../base/unavailableError";
 import { requireSecret, type SecretSource } from "../secrets";
 import { type RcloneCall, runWithRclone } from "./rclone";
@@ -149,14 +156,28 @@ export class BucketClient {
 
   /** The folder of a setting for backups: its prefix in its bucket. */
   public folder(settings: BucketSettings, options: FolderOptions = {}): Folder {
-    return new Folder(bucketFolder(settings), async (args, input) =>
-      this.#call(placeOf(settings), {
-        ...accessTo({ settings, keys: options.keys ?? (await this.#ownKeys()) }),
-        args: [...args, ...(options.isTransfer ? transferFlags : lookFlags)],
-        input,
-        signal: this.#signal(options),
-      }),
+    return new Folder(bucketFolder(settings), (args, input) =>
+      this.#callBucket(settings, options, { args, input }),
     );
+  }
+
+  /** The encrypted files of that folder. @param key is called once, for the first request */
+  public decrypted(
+    settings: BucketSettings,
+    key: () => Promise<string>,
+    options: FolderOptions = {},
+  ): Folder {
+    const password = once(async () => {
+      const input = Buffer.from(await key());
+      return (await this.#callBucket(settings, options, { args: ["obscure", "-"], input })).stdout;
+    });
+    return new Folder(encryptedRoot + settings.prefix, async (args, input) => {
+      const variables = {
+        ...encryptionVariables(bucketRoot(settings)),
+        [passwordVariable]: (await password()).trim(),
+      };
+      return this.#callBucket(settings, options, { args, input, variables });
+    });
   }
 
   /** A location of the owner's configuration of rclone: `gdrive:backups`, `/srv/backups`. */
@@ -227,6 +248,21 @@ export class BucketClient {
       accessKeyId: await requireSecret(this.context, "backupAccessKeyId"),
       secretKey: await requireSecret(this.context, "backupSecretKey"),
     };
+  }
+
+  async #callBucket(
+    settings: BucketSettings,
+    options: FolderOptions,
+    { args, input, variables }: Pick<RcloneCall, "args" | "input" | "variables">,
+  ): Promise<RunResult> {
+    const access = accessTo({ settings, keys: options.keys ?? (await this.#ownKeys()) });
+    return this.#call(placeOf(settings), {
+      ...access,
+      variables: { ...access.variables, ...variables },
+      args: [...args, ...(options.isTransfer ? transferFlags : lookFlags)],
+      input,
+      signal: this.#signal(options),
+    });
   }
 
   async #call(place: string, call: RcloneCall): Promise<RunResult> {

@@ -1,14 +1,14 @@
 import type { ResourceChange } from "../../base/pulumi/protectionRequest";
 import { valueAt } from "../../base/values";
+import { bucketEndpointAnnotation } from "../../model/backups/archive";
 
 const placeOf = (store: ResourceChange["after"]): string =>
-  JSON.stringify(
-    ["endpointURL", "destinationPath"].map((key) =>
-      valueAt(store?.inputs, "spec", "configuration", key),
-    ),
-  );
+  JSON.stringify([
+    valueAt(store?.inputs, "metadata", "annotations", bucketEndpointAnnotation),
+    valueAt(store?.inputs, "spec", "configuration", "destinationPath"),
+  ]);
 
-/** Whether a plan gives a running PostgreSQL its first bucket, or another one. A new cluster backs itself up. */
+/** Whether a plan gives a running PostgreSQL its first encrypted archive, or another one. A new cluster backs itself up. */
 export function movesArchive({
   resources,
 }: {

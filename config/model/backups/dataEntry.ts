@@ -10,8 +10,6 @@ export interface Saved {
   readonly setting: string;
   /** The command or the page that restores it. */
   readonly restore: string;
-  /** The key of the bucket is enough to read it. */
-  readonly isReadable?: true;
 }
 
 export interface NotSaved {

@@ -51,7 +51,11 @@ describe("an archive that ends with the segment 4", () => {
       sizeBytes: 1,
     }));
     const open = () =>
-      Archive.open({ files: () => Promise.resolve(listed), call: jest.fn() }, "db");
+      Archive.open(
+        { files: () => Promise.resolve(listed), call: jest.fn() },
+        { call: jest.fn() },
+        "db",
+      );
     const sql = (_: string, [query = ""]: readonly string[]) =>
       typeof position === "string"
         ? Promise.resolve([query.includes("count") ? waiting : position])

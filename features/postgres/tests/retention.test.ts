@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import type { BucketSettings } from "../../../config/sections/bucket";
 import { runSync } from "../../../config/base/processes";
+import { testedFile } from "../../../migrations/backups/clearArchive";
 import {
   type ArchiveFiles,
   baseFiles,
@@ -11,6 +12,7 @@ import {
   segmentFile,
   without,
 } from "../../../tests/support/barmanArchive";
+import { archiveVariables, keyScript } from "../archiveServer";
 import { retentionScript } from "../retention";
 
 const now = Date.now();
@@ -28,21 +30,50 @@ const aged = (ages: readonly number[], more: Parameters<typeof baseFiles>[2] = {
     ),
   );
 
-/** Runs the script with the real rclone. @returns its exit code and the deleted files */
-function expire(files: ArchiveFiles, ofFiles?: BucketSettings) {
+/**
+ * Runs the script with the real rclone.
+ *
+ * @param clear the files of an earlier release
+ * @returns its exit code and the deleted files
+ */
+function expire(
+  files: ArchiveFiles,
+  ofFiles?: BucketSettings,
+  clear: ArchiveFiles = {},
+  key = "key",
+) {
   const HOME = mkdtempSync(path.join(tmpdir(), "retention-"));
-  const cwd = path.join(HOME, "db");
-  try {
-    for (const [name, content] of Object.entries(files)) {
-      mkdirSync(path.dirname(path.join(cwd, name)), { recursive: true });
-      writeFileSync(path.join(cwd, name), content);
+  const FOLDER = path.join(HOME, "bucket");
+  const cwd = path.join(FOLDER, "db");
+  const write = (folder: string, all: ArchiveFiles): void => {
+    mkdirSync(folder, { recursive: true });
+    for (const [name, content] of Object.entries(all)) {
+      mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
+      writeFileSync(path.join(folder, name), content);
     }
-    const env = { PATH: process.env["PATH"], HOME, FOLDER: HOME };
-    const { code } = runSync("sh", ["-c", retentionScript(bucket(30), ofFiles), "sh", "db"], {
-      env,
+  };
+  const run = (script: string, ARCHIVE_KEY: string) =>
+    runSync("sh", ["-c", keyScript + script, "sh", "db"], {
+      env: {
+        PATH: process.env["PATH"],
+        HOME,
+        FOLDER,
+        DECRYPTED: "archive:",
+        ARCHIVE_KEY,
+        ...archiveVariables(FOLDER),
+      },
     });
+  try {
+    write(cwd, clear);
+    write(path.join(HOME, "new"), files);
+    expect(run('rclone copy "$HOME/new" encrypted:db', "key").code).toBe(0);
+    const { code } = run(retentionScript(bucket(30), ofFiles), key);
     const left = globSync("**", { cwd });
-    return { code, deleted: Object.keys(files).filter((name) => !left.includes(name)) };
+    const deleted = [
+      ...Object.keys(clear).filter((name) => !left.includes(name)),
+      ...Object.keys(files).filter((name) => !left.includes(`${name}.bin`)),
+    ];
+    return { code, deleted };
   } finally {
     rmSync(HOME, { recursive: true });
   }
@@ -92,4 +123,19 @@ it.each([
 it("fails and deletes nothing if a file of the catalogue has no text", () => {
   const files = { ...regular, [`base/${baseIdOf(ago(40))}/backup.info`]: Buffer.from("\n") };
   expect(expire(files)).toEqual({ code: 1, deleted: [] });
+});
+
+it("fails and deletes nothing with another key", () => {
+  expect(expire(regular, undefined, {}, "another")).toEqual({ code: 1, deleted: [] });
+});
+
+const tested = { [testedFile]: Buffer.from("base\n") };
+
+it.each<[string, ArchiveFiles, readonly number[], readonly number[]]>([
+  ["all of them without a test", aged([60, 50]), [40, 31, 15, 0], [40]],
+  ["none after a test and the retention", { ...aged([60, 50]), ...tested }, [31, 15, 0], [60, 50]],
+  ["those within the retention after a test", { ...aged([50, 31, 15]), ...tested }, [0], [50]],
+])("keeps of the unencrypted files %s", (_, clear, encrypted, ages) => {
+  const deleted = Object.keys(aged(ages));
+  expect(expire(aged(encrypted), undefined, clear)).toEqual({ code: 0, deleted });
 });

@@ -25,7 +25,7 @@ async function plan(files: ArchiveFiles, until?: string, baseUntil?: string) {
       bytes: files[name.replace("db/", "")] ?? Buffer.of(),
     }),
   };
-  return planTarget(await Archive.open(folder, "db"), { until, baseUntil });
+  return planTarget(await Archive.open(folder, folder, "db"), { until, baseUntil });
 }
 
 const files: ArchiveFiles = {

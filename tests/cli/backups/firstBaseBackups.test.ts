@@ -3,7 +3,7 @@ import type { PlannedResource } from "../../../cli/deploy/guard/plan";
 import { backUpInNewPlace } from "../../../cli/deploy/up/firstBaseBackups";
 import { movesArchive } from "../../../config/deployed/state/archive";
 import { ApiError } from "../../../components/kubernetes/connection";
-import { storeSpec } from "../../../features/postgres/backups";
+import { objectStore } from "../../../features/postgres/backups";
 import { recordedText } from "../../support/recordedState";
 import { fakeContext } from "../../support/runHybrid";
 
@@ -20,8 +20,8 @@ const bucket = {
 const resource = (kind: string, before?: object, after?: object) =>
   ({
     urn: urns.find((urn) => urn.includes("cnpg.io") && urn.includes(`:${kind}::`)),
-    before: before && { inputs: { spec: storeSpec({ ...bucket, ...before }) } },
-    after: after && { inputs: { spec: storeSpec({ ...bucket, ...after }) } },
+    before: before && { inputs: objectStore({ ...bucket, ...before }) },
+    after: after && { inputs: objectStore({ ...bucket, ...after }) },
   }) as unknown as PlannedResource;
 
 it.each([

@@ -86,11 +86,11 @@ describe("hybrid:backup", () => {
     const { requests } = await recordStack(sections, features);
     const clients = requests
       .map(({ name, properties }) => ({ name, text: JSON.stringify(properties) }))
-      .filter(({ text }) => /RCLONE_CONFIG_STORE_ENDPOINT|endpointURL/.test(text));
+      .filter(({ text }) => /RCLONE_CONFIG_STORE_ENDPOINT/.test(text));
     expect(clients.map(({ name }) => name).join()).toMatch(
       /(?=.*etcd)(?=.*vault)(?=.*dns)(?=.*postgres)/,
     );
-    const hasRoot = /BEGIN CERTIFICATE|endpointCA/;
+    const hasRoot = /BEGIN CERTIFICATE/;
     expect(clients.filter(({ text }) => !hasRoot.test(text)).map(({ name }) => name)).toEqual([]);
     expect(await packViolations(sections, requests)).toEqual([]);
   });
@@ -192,7 +192,6 @@ describe("the preview", () => {
       /^to all-backups\/one at s3.example.net, kept 30 days; .* \d+ GiB in all:\n {2}state and project, etcd, /,
     );
     expect(text).toContain("\n  volumes of wiki (10 GiB), blog (5 GiB)\n");
-    expect(text).toContain("not encrypted: the archive of PostgreSQL");
     expect(text).toMatch(/\nnot backed up:\n {2}\/cache of wiki \(3 GiB\): in skipBackup\n/);
   });
 
@@ -212,6 +211,5 @@ describe("the preview", () => {
 
   test("names the one setting without a bucket", () => {
     expect(linesOf({})).toMatch(/^not backed up:\n[^]*blog \(5 GiB\): hybrid:backup is not set/);
-    expect(linesOf({})).not.toContain("not encrypted");
   });
 });

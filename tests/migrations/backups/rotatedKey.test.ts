@@ -1,5 +1,5 @@
 import { repositoryKey } from "../../../components/backup/key";
-import { repositoryKeyProblems } from "../../../components/backup/keyRotation";
+import { backupKeyProblems } from "../../../components/backup/keyRotation";
 import { type Json, objectsAt, textAt } from "../../../config/base/json";
 import { deriveKey } from "../../../config/base/secrets/derive";
 import { isSeed } from "../../../config/deployed/state/seed";
@@ -37,6 +37,6 @@ it.each([
     },
     keyNumbers: { "backup/repositories": number },
   } as unknown as Settings;
-  const problems = repositoryKeyProblems(settings, resources);
+  const problems = backupKeyProblems(settings, resources);
   expect(problems.map(({ isWarning }) => isWarning === true)).toEqual(expected);
 });

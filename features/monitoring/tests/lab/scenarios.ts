@@ -414,13 +414,21 @@ export const scenarios: readonly Scenario[] = [
     summary: "The last backup of PostgreSQL postgres has failed.",
   },
   {
-    rule: ["WalArchiveBehind"],
+    rule: ["WalArchiveBehind", "> 0"],
     series: {
       [pg("cnpg_collector_pg_wal_archive_status", 1, ',value="ready"')]: ["0", "7"],
       [pg("cnpg_collector_pg_wal_archive_status", 1, ',value="done"')]: ["9"],
       [pg("cnpg_pg_replication_in_recovery", 1)]: ["0"],
     },
     summary: "7 WAL segments of postgres wait for the bucket.",
+  },
+  {
+    rule: ["WalArchiveBehind", ">= 32"],
+    series: {
+      [pg("cnpg_collector_pg_wal_archive_status", 1, ',value="ready"')]: ["31", "32"],
+      [pg("cnpg_pg_replication_in_recovery", 1)]: ["0"],
+    },
+    summary: "32 WAL segments of postgres wait for the bucket.",
   },
   {
     rule: ["PostgresConnectionsHigh", "by (usename)"],
