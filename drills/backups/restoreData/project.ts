@@ -10,6 +10,7 @@ import { sheetFile } from "../../../cli/backups/sheet/sheet";
 import { readSettings } from "../../../cli/stack/settings";
 import { repositoryKey } from "../../../components/backup/key";
 import { ageKey, ageKeyPair } from "../../../config/base/secrets/ageIdentity";
+import { archiveKey } from "../../../config/model/backups/archive";
 import { deriveKey } from "../../../config/base/secrets/derive";
 import { readSeed } from "../../../config/deployed/state/seed";
 import { PulumiCli } from "../../../config/base/pulumi/cli";
@@ -102,6 +103,7 @@ export async function openProject({ stage }: Context): Promise<Project> {
     data: {
       ...backupContext(given, readSettings(directory, stack, { rewritesStackFile: true })),
       identity,
+      archiveKey: deriveKey(seed, ...archiveKey).toString("hex"),
       repositoryKeys: { key: deriveKey(seed, ...repositoryKey).toString("hex"), oldPassword: "" },
     },
   };

@@ -16,6 +16,26 @@ export default [
     programs: ["drills/backups/restoreWhole/databases/main.ts"],
   }),
   programDrill({
+    name: "archive-server",
+    description:
+      "the server that encrypts PostgreSQL's archive, with real Barman: no row in the bucket, a failing bucket, a kill, and a large base backup",
+    tools: ["pulumi", "gofakes3", "postgres-server"],
+    programs: ["drills/backups/restoreWhole/databases/archiveServer.ts"],
+  }),
+  ...Object.entries({
+    new: "no object of the bucket has a row of real PostgreSQL, and the sheet restores a moment",
+    release: "the sheet of 0.8.0 restores its unencrypted archive of PostgreSQL, also to a moment",
+    update:
+      "an update encrypts the archive of 0.8.0; the sheet restores both forms, and the old files expire after a test",
+  }).map(([part, description]) =>
+    programDrill({
+      name: `archive-${part}`,
+      description,
+      tools: [...backupTools, "postgres-server"],
+      programs: [`drills/backups/restoreWhole/databases/main.ts --${part}`],
+    }),
+  ),
+  programDrill({
     name: "restore-seeded",
     description:
       "rounds of a loss, an edit of the stack file and a fault of a backup, a copy of a disk or a silent node, with real files and rows: ROUNDS=<number> SEED=<number> FAULTS=<pattern>",

@@ -21,6 +21,7 @@ import { backupNamespace, repositoryUrl } from "../../../config/model/backups/se
 import { type JsonObject, numberAt, objectAt, textAt } from "../../../config/base/json";
 import { machineVolume } from "../../../config/model/storage/volumeClasses";
 import { sharedStorageClass } from "../../../config/sections/sharedStorage";
+import { archiveHost } from "../../../features/postgres/backups";
 import { machineOfNode, mountsOf, volumesLabel } from "../../../simulation/own/disks";
 import { labelled, ownMachineId } from "../../../simulation/own/machines";
 import { recordsOf } from "../../../simulation/talos/records";
@@ -131,6 +132,8 @@ export class HomeNode {
   public onStart: (pod: ApiObject) => Promise<void> = () => Promise.resolve();
   /** Called once for each cluster. */
   public morePods: ((client: ApiClient, kubeconfig: string) => MorePods) | undefined;
+  /** Whether the server of PostgreSQL's archive really runs. Set it before the first cluster. */
+  public hasArchiveServer = false;
   #cluster: { readonly client: WatchedClient; readonly power: AbortController } | undefined;
 
   private constructor(private readonly lab: Lab) {}
@@ -141,7 +144,9 @@ export class HomeNode {
     mkdirSync(directory, { recursive: true });
     writeFileSync(realPodsFile(directory), "");
     const server = new URL(repositoryUrl("", "home").replace("rest:", "")).hostname;
-    await serveLogs(await localHosts([server]), "0.0.0.0", (pod) => node.readLogs.add(pod));
+    await serveLogs(await localHosts([server, archiveHost]), "0.0.0.0", (pod) =>
+      node.readLogs.add(pod),
+    );
     void node.#followClusters();
     return node;
   }
@@ -195,6 +200,7 @@ export class HomeNode {
     const sources = {
       objectsIn: (namespace: string) => objectsIn(direct, namespace),
       mountClaim: (pod: ApiObject, claim: string) => this.mount(pod, claim),
+      hasArchiveServer: this.hasArchiveServer,
       more: this.morePods?.(direct, kubeconfig),
     };
     let admitted: JsonObject | undefined;

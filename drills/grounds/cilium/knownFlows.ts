@@ -9,7 +9,7 @@ import type { Flow } from "./flow";
 export const readers: Readonly<Record<string, RegExp>> = {
   ClusterIssuer: /^cert-manager\/cert-manager-webhook-pdns$/,
   ClusterSecretStore: /^external-secrets\/external-secrets$/,
-  ObjectStore: /^databases\//,
+  ObjectStore: /^databases\/(?!archive$|retention$)/,
   GitRepository: /source-controller$/,
   Composition: /^tenant-.*\/app$/,
 };

@@ -39,6 +39,12 @@ export class DrillBucket {
     return Buffer.from(await response.arrayBuffer());
   }
 
+  /** All objects, with their contents. */
+  public async objects(): Promise<readonly { readonly key: string; readonly content: Buffer }[]> {
+    const read = async (key: string) => ({ key, content: await this.request("GET", key) });
+    return Promise.all((await this.keys("")).map(read));
+  }
+
   public async keys(prefix: string): Promise<readonly string[]> {
     return (
       (await this.request("GET", `?prefix=${prefix}`)).toString().match(/(?<=<Key>)[^<]+/g) ?? []

@@ -1,6 +1,6 @@
 import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import type { JsonObject } from "../../../config/base/json";
+import { type JsonObject, textAt } from "../../../config/base/json";
 import type { Drill } from "../../../drills/harness/drill";
 import { becomesReady, type Context } from "../../../drills/grounds/realNode/pods/podDrill";
 import { contextOfKubeconfig } from "../../../drills/harness/commandContext";
@@ -65,15 +65,18 @@ async function deploy(context: Context, objects?: readonly JsonObject[]): Promis
 /** What a restore needs. Clusters that archive start minutes later. */
 async function withoutArchiving(): Promise<readonly JsonObject[]> {
   const all = await rendered(sectionsWith({ backup: otherBackup }));
-  const ofBucket = all.filter(({ kind }) => kind === "ObjectStore" || kind === "Secret");
+  const ofBucket = all.filter((object) =>
+    /^(ObjectStore|Secret|DaemonSet|Service)$/.test(textAt(object, "kind")),
+  );
   return [...(await rendered(sectionsWith({}))), ...ofBucket];
 }
 
 /** Keeps the recording small: the schedule has made a base backup too. */
 function keepLastBackup(folder: string): void {
-  const [last, ...older] = globSync(`${folder}/base/*`).sort().reverse();
-  const info = readFileSync(`${last}/backup.info`, "utf8");
-  const firstSegment = /^begin_wal=(\w+)/m.exec(info)?.[1] ?? "";
+  const [, ...older] = globSync(`${folder}/base/*`).sort().reverse();
+  // The label of a base backup is named after its first segment.
+  const labels = globSync(`${folder}/wals/*/*.backup.*`).map((file) => path.basename(file));
+  const firstSegment = labels.sort().at(-1)?.slice(0, 24) ?? "";
   const unused = globSync(`${folder}/wals/*/*`).filter((one) => path.basename(one) < firstSegment);
   for (const one of [...older, ...unused]) rmSync(one, { recursive: true });
 }

@@ -3,6 +3,7 @@ import { withEstate } from "../../../grounds/cluster/estate";
 import { Stage } from "../../../grounds/cluster/stage";
 import { keepLogs, runDrills } from "../../../grounds/daemons/run";
 import { FaultyProxy } from "../../../grounds/daemons/volumes/faultyProxy";
+import { pinnedRclone } from "../../../grounds/daemons/volumes/kubelet";
 import { type Drill, DrillContext } from "../../../harness/drill";
 import { HomeNode } from "../node";
 import { RealVault } from "../vault";
@@ -15,7 +16,11 @@ export type Scenario = readonly [
   run: (family: Family) => Promise<void>,
 ];
 
-export const postgresPrograms = ["../postgres/server/bin/postgres", "../postgres/barman.zip"];
+export const postgresPrograms = [
+  "../postgres/server/bin/postgres",
+  "../postgres/barman.zip",
+  pinnedRclone,
+];
 
 /** Runs them on a lab with real restic, PostgreSQL and Barman. @returns the exit code */
 export async function runScenarios(
@@ -26,6 +31,7 @@ export async function runScenarios(
   const { lab } = stage;
   const context = new DrillContext(stage, (text) => process.stdout.write(text));
   const node = await HomeNode.start(lab);
+  node.hasArchiveServer = true;
   const vault = hasRealVault ? await RealVault.start(lab, node) : undefined;
   const operator = await Operator.start(lab);
   let code = 1;

@@ -8,7 +8,15 @@ import {
   writeFileSync,
 } from "node:fs";
 import path from "node:path";
-import { type Json, type JsonObject, objectsAt, textAt } from "../../../../config/base/json";
+import {
+  type Json,
+  type JsonObject,
+  numberAt,
+  objectAt,
+  objectsAt,
+  textAt,
+  valueAt,
+} from "../../../../config/base/json";
 import { outputOf } from "../../../../config/base/processes";
 import { root } from "../../../../config/base/root";
 import { seconds, waitFor } from "../../../grounds/daemons/command";
@@ -29,6 +37,12 @@ export const clockVariables = (): Readonly<Record<string, string>> =>
         FAKETIME_DONT_FAKE_MONOTONIC: "1",
       };
 
+/** The archive server has the real time, and refuses a signature with another one. */
+const realTime = `import os, datetime, botocore.auth as auth
+now, ahead = auth.get_current_datetime, datetime.timedelta(int(os.getenv("FAKETIME", "0").strip("d")))
+auth.get_current_datetime = lambda: now() - ahead
+`;
+
 /** PostgreSQL's user may not be allowed into the directory of the checkout. */
 export async function installPrograms(): Promise<void> {
   const tools = path.join(root, ".tools", "postgres");
@@ -37,17 +51,59 @@ export async function installPrograms(): Promise<void> {
   await outputOf("mount", ["-t", "tmpfs", "tmpfs", "/dev/shm"]);
   await outputOf("mount", ["--bind", `${tools}/server`, `${instances}/server`]);
   await outputOf(`${programs}/python`, ["-m", "zipfile", "-e", `${tools}/barman.zip`, instances]);
+  writeFileSync(`${instances}/real_time.py`, realTime);
   await outputOf(`${programs}/python`, ["-m", "compileall", "-qq", `${instances}/barman`]);
 }
 
-/** The arguments of Barman that name a folder of a bucket. */
-export type Place = readonly string[];
+/** A folder of a bucket, and how Barman reaches it. */
+export interface Place {
+  readonly endpoint: string;
+  readonly destination: string;
+  readonly folder: string;
+  readonly accessKeyId: string;
+  readonly secretKey: string;
+  /** Further arguments, by module of Barman. */
+  readonly options: Readonly<Record<string, readonly string[]>>;
+}
+
+/** @param store the `spec` of an `ObjectStore` */
+export function placeOf(
+  store: Json,
+  folder: string,
+  secretValue: (secret: string, key: string) => string,
+): Place {
+  const configuration = objectAt(store, "configuration");
+  const credential = (name: string): string => {
+    const reference = objectAt(configuration, "s3Credentials", name);
+    return secretValue(textAt(reference, "name"), textAt(reference, "key"));
+  };
+  const words = (...field: readonly string[]) =>
+    (valueAt(configuration, ...field) ?? []) as readonly string[];
+  const jobs = `--jobs=${numberAt(configuration, "data", "jobs") || 2}`;
+  return {
+    endpoint: textAt(configuration, "endpointURL"),
+    destination: textAt(configuration, "destinationPath"),
+    folder,
+    accessKeyId: credential("accessKeyId"),
+    secretKey: credential("secretAccessKey"),
+    options: {
+      backup: [jobs, ...words("data", "additionalCommandArgs")],
+      walarchive: words("wal", "archiveAdditionalCommandArgs"),
+    },
+  };
+}
 
 const barman = (module: string, place: Place): readonly string[] => [
+  "env",
+  `AWS_ACCESS_KEY_ID=${place.accessKeyId}`,
+  `AWS_SECRET_ACCESS_KEY=${place.secretKey}`,
   "python",
   "-c",
-  `from barman.clients.cloud_${module} import main; main()`,
-  ...place,
+  `import real_time; from barman.clients.cloud_${module} import main; main()`,
+  ...(place.options[module] ?? []),
+  `--endpoint-url=${place.endpoint}`,
+  place.destination,
+  place.folder,
 ];
 const asSetting = (words: readonly string[]): string => words.map((one) => `"${one}"`).join(" ");
 
@@ -85,7 +141,7 @@ export class Instance {
     const [time, lsn, timeline] = ["Time", "LSN", "TLI"].map((key) =>
       textAt(target, `target${key}`),
     );
-    const id = textAt(target, "backupID") || (await this.#lastBackup(source, time));
+    const id = textAt(target, "backupID") || (await this.lastBackup(source, time));
     await this.#run([...barman("restore", source), id, "data"]);
     await this.#run(["sh", "-c", "chmod 700 data && touch data/recovery.signal"]);
     this.#configure({
@@ -120,6 +176,17 @@ export class Instance {
     await this.sql("SELECT pg_reload_conf()");
   }
 
+  /** @throws Error unless a new cluster may archive there */
+  public async requireEmpty(place: Place): Promise<void> {
+    await this.#run(barman("check_wal_archive", place));
+  }
+
+  /** Archives a text as a WAL segment. */
+  public async upload(place: Place, segment: string, text: string): Promise<void> {
+    writeFileSync(`${this.#home}/${segment}`, text);
+    await this.#run([...barman("walarchive", place), "--gzip", segment]);
+  }
+
   /** Closes the current WAL segment, and waits for its upload. */
   public async archiveSegment(): Promise<void> {
     const segment = await this.sql("SELECT pg_walfile_name(pg_switch_wal() - 1)");
@@ -150,7 +217,7 @@ export class Instance {
     rmSync(`${this.#home}/data`, { recursive: true, force: true, maxRetries: 5 });
   }
 
-  async #lastBackup(source: Place, until = ""): Promise<string> {
+  public async lastBackup(source: Place, until = ""): Promise<string> {
     const list = await this.#run([...barman("backup_list", source), "--format=json"]);
     const found = objectsAt(JSON.parse(list) as Json, "backups_list").findLast(
       (one) =>
@@ -181,8 +248,6 @@ export class Instance {
       PGHOST: this.#home,
       PGUSER: "postgres",
       PYTHONPATH: instances,
-      AWS_ACCESS_KEY_ID: "drill",
-      AWS_SECRET_ACCESS_KEY: "drill",
       AWS_EC2_METADATA_DISABLED: "true",
       AWS_REQUEST_CHECKSUM_CALCULATION: "when_required",
     };

@@ -3,16 +3,21 @@ import { missingPrerequisites } from "../../../grounds/daemons/prerequisites";
 import { seed } from "../disturbances";
 import { missingForRestore } from "../drills";
 import { vaultPrerequisites } from "../vault";
+import { encryptionScenarios } from "./encryption";
 import { postgresPrograms, runScenarios } from "./ground";
 import { plainPulumi } from "./plain";
 import { scenarios } from "./scenarios";
 
 /*
- * `[SEED=<n>] node start.js drills/backups/restoreWhole/databases/main.ts [--plain] [--logs <directory>]`.
+ * `[SEED=<n>] node start.js drills/backups/restoreWhole/databases/main.ts [--logs <directory>]`, with `--plain`,
+ * `--new`, `--release` or `--update` for another scenario.
  * Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
  */
 
-const isPlain = process.argv.includes("--plain");
+/** Each needs a lab of its own, and no Vault. */
+const single = Object.entries({ "--plain": plainPulumi, ...encryptionScenarios }).find(([option]) =>
+  process.argv.includes(option),
+)?.[1];
 
 const needs = {
   commands: { faketime: "faketime" },
@@ -23,11 +28,11 @@ runInside(
   __filename,
   () => [
     ...missingForRestore(),
-    ...(isPlain ? [needs] : [needs, vaultPrerequisites]).flatMap(missingPrerequisites),
+    ...(single ? [needs] : [needs, vaultPrerequisites]).flatMap(missingPrerequisites),
   ],
   () => {
     console.log(`SEED=${seed}`);
-    return isPlain ? runScenarios([plainPulumi], false) : runScenarios(scenarios, true);
+    return single ? runScenarios([single], false) : runScenarios(scenarios, true);
   },
   { reapsOrphans: true },
 );

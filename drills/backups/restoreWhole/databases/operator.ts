@@ -1,4 +1,5 @@
 import { existsSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { isDeepStrictEqual } from "node:util";
 import { annotationOf, findNamed, isDeleted } from "../../../../cli/stack/cluster/objects";
 import {
   type Json,
@@ -21,7 +22,7 @@ import { readStatus } from "../../../../lab/supervisor/status";
 import { fillToolCache } from "../../../../tests/support/toolCache";
 import { seconds } from "../../../grounds/daemons/command";
 import { programOf } from "../../../grounds/daemons/prerequisites";
-import { installPrograms, Instance, instances, type Place, programs } from "./instance";
+import { installPrograms, Instance, instances, type Place, placeOf, programs } from "./instance";
 
 /** Runs `exec` and `logs` of the instances on this machine. */
 const kubectl = `#!/bin/bash
@@ -51,11 +52,13 @@ interface Running {
 const storeIn = (stores: readonly ApiObject[], plugin: Json | undefined): Json =>
   objectAt(findNamed(stores, textAt(plugin, "parameters", "barmanObjectName")), "spec");
 
-const placeIn = (stores: readonly ApiObject[], plugin: Json | undefined): Place => [
-  `--endpoint-url=${textAt(storeIn(stores, plugin), "configuration", "endpointURL")}`,
-  textAt(storeIn(stores, plugin), "configuration", "destinationPath"),
-  textAt(plugin, "parameters", "serverName"),
-];
+async function placeIn(client: WatchedClient, plugin: Json | undefined): Promise<Place> {
+  const store = storeIn(await client.list(barmanApi, "ObjectStore"), plugin);
+  const secrets = await client.list("v1", "Secret", { namespace });
+  return placeOf(store, textAt(plugin, "parameters", "serverName"), (name, key) =>
+    atob(textAt(findNamed(secrets, name), "data", key)),
+  );
+}
 
 /** Stands in for CloudNativePG and its plugin, with real PostgreSQL and Barman. The drill `postgres` has the real ones. */
 export class Operator {
@@ -156,8 +159,8 @@ export class Operator {
     running: Running,
   ): Promise<void> {
     const [archiver] = objectsAt(cluster, "spec", "plugins");
-    const place = placeIn(await client.list(barmanApi, "ObjectStore"), archiver);
-    if (!archiver || running.place === undefined || running.place.join() === place.join()) return;
+    const place = await placeIn(client, archiver);
+    if (!archiver || running.place === undefined || isDeepStrictEqual(running.place, place)) return;
     running.place = place;
     await running.instance.archiveTo(place, needsEmpty(cluster));
   }
@@ -168,7 +171,6 @@ export class Operator {
     const owned = { spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" } } };
     await client.apply(mergeJson(pods, owned) as ApiObject, options);
     const stores = await client.list(barmanApi, "ObjectStore");
-    const placeOf = (plugin: Json | undefined): Place => placeIn(stores, plugin);
     const [[archiver], [source]] = [
       objectsAt(spec, "plugins"),
       objectsAt(spec, "externalClusters"),
@@ -176,12 +178,12 @@ export class Operator {
     if (source) {
       await this.delays.get(name);
       await instance.recover(
-        placeOf(source["plugin"]),
+        await placeIn(client, source["plugin"]),
         objectAt(spec, "bootstrap", "recovery", "recoveryTarget"),
       );
       this.recovered.push(name);
     } else await instance.initialize();
-    running.place = archiver && placeOf(archiver);
+    running.place = archiver && (await placeIn(client, archiver));
     await instance.archiveTo(running.place, needsEmpty(cluster));
     const policy = textAt(storeIn(stores, archiver), "retentionPolicy");
     if (running.place && policy) await instance.expire(running.place, policy).catch(console.error);
@@ -216,12 +218,13 @@ export class Operator {
   async #apply(
     client: WatchedClient,
     object: ApiObject,
-    { instance, place = [] }: Running,
+    { instance, place }: Running,
   ): Promise<void> {
     const [{ kind, metadata }, name] = [object, textAt(object, "spec", "name")];
     if (kind === "ScheduledBackup") {
       await client.apply(baseBackup(metadata.name, `${metadata.name}-first`) as ApiObject, options);
     } else if (kind === "Backup") {
+      if (place === undefined) return;
       const status = await instance.backUp(place).then(
         () => ({ phase: "completed" }),
         (error: unknown) => ({ phase: "failed", error: messageOf(error) }),

@@ -125,7 +125,7 @@ async function failingBucket(family: Family): Promise<void> {
 }
 
 /** Takes base backups, and runs the Job of the retention by the clock of the databases. @returns the deleted ones of some files */
-async function expire(family: Family, files: readonly string[]): Promise<readonly string[]> {
+export async function expire(family: Family, files: readonly string[]): Promise<readonly string[]> {
   requireEnd(family.context, await family.hybrid("postgres backup"), 0);
   const [kubectl, job] = [`${programOf("kubectl")} -n ${namespace}`, randomUUID()];
   const variables = Object.entries(clockVariables()).map((one) => one.join("="));

@@ -5,7 +5,7 @@ import { tryReadJson } from "../../../../cli/base/files/tryRead";
 import { textAt } from "../../../../config/base/json";
 import { deployFirst, initStack } from "../../../grounds/cluster/estate";
 import { withRelease } from "../../../grounds/cluster/release";
-import type { Fault } from "../../../grounds/daemons/volumes/faultyProxy";
+import { type Fault, isOfBarman } from "../../../grounds/daemons/volumes/faultyProxy";
 import { idleCron } from "../../../grounds/idleCron";
 import { checkEnd, requireEnd } from "../../../harness/hybrid";
 import { writeFiles } from "../../../harness/npmUser";
@@ -66,17 +66,15 @@ async function fromFormerRelease(family: Family, packages: string): Promise<void
   await family.checkRows({ immich: 100 });
 }
 
-/** Only a base backup of the first timeline lets a recovery take the wrong one. */
+/** Only a base backup of the first timeline lets a recovery take the wrong one. The later ones are encrypted. */
 async function deleteLaterBases(family: Family): Promise<void> {
-  const { bucket } = family.ground;
   for (const key of await family.archived(`${folder}/base/`)) {
-    if (key.endsWith(".info") && !(await bucket.request("GET", key)).includes("\ntimeline=1\n"))
-      await bucket.request("DELETE", key);
+    if (key.endsWith(".info.bin")) await family.ground.bucket.request("DELETE", key);
   }
 }
 
 const refusesTimeline: Fault = (line, userAgent) =>
-  /^(GET|HEAD) .*\/wals\/000000020/.test(decodeURIComponent(line)) && userAgent.includes("Boto")
+  /^(GET|HEAD) .*\/wals\/000000020/.test(decodeURIComponent(line)) && isOfBarman(userAgent)
     ? 403
     : undefined;
 
@@ -113,7 +111,7 @@ async function lackingEnd(family: Family): Promise<void> {
   checkEnd(context, await test(), 1, "the archive lacks its end", "hybrid backup immich");
   requireEnd(context, await family.hybrid("backup immich"), 0);
   checkEnd(context, await test(), 0, "database of immich: restored and verified");
-  const refusesUploads: Fault = (line) => (/^PUT .*\/wals\//.test(line) ? 403 : undefined);
+  const refusesUploads: Fault = (line) => (/^(PUT|POST) .*\/wals\//.test(line) ? 403 : undefined);
   await ground.proxy.during(refusesUploads, async () => {
     await family.sql(
       "immich",

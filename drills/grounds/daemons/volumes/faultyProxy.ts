@@ -1,4 +1,6 @@
 import { createServer, type IncomingMessage, request, type ServerResponse } from "node:http";
+import { images } from "../../../../catalog/images";
+import { tagOf } from "../../../../config/base/versions";
 
 const errorCodes = {
   403: "AccessDenied",
@@ -17,13 +19,17 @@ export type Answer = (typeof answers)[number] | 503 | "silence";
 /** Chooses the answer to a request, such as `GET /drill/key`. Undefined passes it on. */
 export type Fault = (line: string, userAgent: string) => Answer | undefined;
 
+/** Whether a request is Barman's, or that of its archive server. The command's rclone has another version. */
+export const isOfBarman = (userAgent: string): boolean =>
+  userAgent.includes("Boto") || userAgent.includes(`rclone/v${tagOf(images.rclone)}`);
+
 /** Fails Barman's reads of the WAL in a folder, from its download of one segment on. @param download 1 for the first */
 export function replayFault(folder: string, download: number, answer: Answer): Fault {
   const downloads = new Set<string>();
   return (line, userAgent) => {
     const isRead = /^(GET|HEAD)/.test(line) && decodeURIComponent(line).includes(`/${folder}/wals`);
-    if (!isRead || !userAgent.includes("Boto")) return undefined;
-    if (/^GET .*\/\w{24}\.gz$/.test(line)) downloads.add(line);
+    if (!isRead || !isOfBarman(userAgent)) return undefined;
+    if (/^GET .*\/\w{24}\.gz\b/.test(line)) downloads.add(line);
     return downloads.size >= download ? answer : undefined;
   };
 }

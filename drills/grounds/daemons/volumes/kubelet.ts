@@ -15,6 +15,8 @@ import {
 import { repositoryOf } from "../../../../config/model/images/imageName";
 import { messageOf } from "../../../../config/base/messageOf";
 import { onSite } from "../../../../config/base/kubernetes/siteLabel";
+import { archiveServer } from "../../../../features/postgres/backups";
+import { namespace as databaseNamespace } from "../../../../features/postgres/databases";
 import { timings } from "../../../../lab/controlPlane/timing";
 import { podDirectory, startContainer } from "../container";
 import { programOf } from "../prerequisites";
@@ -30,6 +32,8 @@ import { simulatedPods } from "../../../../lab/nodes/simulatedPods";
 export const resticProgram = "../restic/bin/restic";
 /** A program of the project's tools takes the place of Debian's. */
 const rcloneProgram = existsSync(programOf("rclone")) ? programOf("rclone") : "/usr/bin/rclone";
+/** The version of the image. */
+export const pinnedRclone = "pinned-rclone";
 export const nodeName = "worker";
 
 const node = {
@@ -100,7 +104,13 @@ export interface PodSources {
   /** The directory of a claim that a pod mounts. Default: `claimDirectory`. */
   readonly mountClaim?: (pod: ApiObject, claim: string) => Promise<string>;
   readonly more?: MorePods | undefined;
+  /** The server of PostgreSQL's archive runs too. It needs `pinnedRclone`. */
+  readonly hasArchiveServer?: boolean;
 }
+
+const isArchiveServer = (pod: JsonObject): boolean =>
+  textAt(pod, "metadata", "namespace") === databaseNamespace &&
+  textAt(objectsAt(pod, "spec", "containers")[0], "name") === archiveServer.name;
 
 /** Runs the containers of a pod one after the other, until one fails. @returns the status of the last one */
 async function runPod(
@@ -150,7 +160,7 @@ async function runPod(
       pod: spec,
       container: { ...container, command, env: [...env, ...objectsAt(container, "env")] },
       isIsolated,
-      programs: programsOf(image),
+      programs: isArchiveServer(pod) ? { rclone: programOf(pinnedRclone) } : programsOf(image),
       volumes: mounted,
     });
     deletion.addEventListener("abort", () => child.kill("SIGKILL"));
@@ -215,7 +225,10 @@ export function realPods(
   };
   const reconcile = async (watched: ApiClient): Promise<void> => {
     const pods = (await watched.list("v1", "Pod")).filter(
-      (pod) => isRealPod(pod) || sources.more?.selects(pod),
+      (pod) =>
+        isRealPod(pod) ||
+        sources.more?.selects(pod) === true ||
+        (sources.hasArchiveServer && isArchiveServer(pod)),
     );
     powerFailure.throwIfAborted();
     const wanted = pods.filter(

@@ -17,6 +17,7 @@ import { isReady } from "../../../../lab/kubernetes/apiObject";
 import { becomesReady, type Context, shellOf } from "../pods/podDrill";
 import type { Image } from "../images";
 import { appBackups, bucketHost } from "../../daemons/volumes/bucket";
+import { pinnedRclone } from "../../daemons/volumes/kubelet";
 import { exampleInput } from "../../../../tests/support/examples";
 import { inPrimary } from "../../../../features/postgres/backups";
 import { cloudNativePg, images } from "../../../../features/postgres/chart";
@@ -86,24 +87,23 @@ export const archiverImage: Image = {
   user: "26",
 };
 
+export const rcloneImage: Image = {
+  name: coreImages.rclone,
+  files: { "/usr/local/bin/rclone": programOf(pinnedRclone) },
+};
+
 export const operators = ["cloudnative-pg", "plugin-barman-cloud"];
 
 /** The nodes of the example `hybrid` that run workloads. */
 export const options = {
-  images: [
-    postgresImage,
-    formerImage,
-    archiverImage,
-    { name: coreImages.rclone, conda: ["rclone"] },
-    ...operators.map(operatorImage),
-  ],
+  images: [postgresImage, formerImage, archiverImage, rcloneImage, ...operators.map(operatorImage)],
   hostnames: [bucketHost],
   nodes: [
     { name: "vps-0", labels: onSite("vps") },
     { name: "vps-1", labels: onSite("vps") },
     { name: "home-1", labels: onSite("home") },
   ],
-  needs: { programs: [...operators, "gofakes3"], commands: { rclone: "rclone" } },
+  needs: { programs: [...operators, "gofakes3", pinnedRclone], commands: { rclone: "rclone" } },
 };
 
 /** The keys `database` of the applications, each of which has `psql`. */

@@ -4,7 +4,7 @@ import type { RealNodeStage } from "../../../../drills/grounds/realNode/stage";
 import { stepOf } from "../../../../drills/harness/runbooks/page";
 import { runCommands } from "../../../../drills/harness/runbooks/runCommands";
 import { appBackups, bucketHost } from "../../../../drills/grounds/daemons/volumes/bucket";
-import { inPrimary } from "../../backups";
+import { archiveServer, inPrimary } from "../../backups";
 import { namespace } from "../../databases";
 import { serveBucket } from "../databases";
 import {
@@ -44,7 +44,8 @@ const unreachable = { ...appBackups, endpoint: `https://${bucketHost}:444/` };
 
 async function useBucket({ stage }: Context, bucket: typeof appBackups): Promise<void> {
   const objects = (await oneNodeProgram(bucket)).objectsOf("features");
-  await stage.apply(objects.filter(({ kind }) => kind === "ObjectStore"));
+  await stage.apply(objects.filter(({ kind }) => kind === "DaemonSet"));
+  await stage.kubectl("rollout", "status", "-n", namespace, `daemonset/${archiveServer.name}`);
 }
 
 /** Commits a row in each WAL segment, until the instance stops. @returns the acknowledged rows */

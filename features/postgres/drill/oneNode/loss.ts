@@ -1,10 +1,14 @@
 import { randomUUID } from "node:crypto";
 import type { Moment } from "../../../../cli/backups/loss/store";
 import { storesOf } from "../../../../cli/backups/recovery/stores";
+import type { Folder } from "../../../../cli/stack/bucket/bucket";
 import { extended } from "../../../../cli/stack/context";
 import { messageOf } from "../../../../config/base/messageOf";
+import { deriveKey } from "../../../../config/base/secrets/derive";
+import { archiveKey } from "../../../../config/model/backups/archive";
+import { drillSeed } from "../../../../drills/grounds/secrets";
 import { seconds } from "../../../../drills/grounds/daemons/command";
-import { putObject, storedObjects } from "../../../../drills/grounds/daemons/volumes/bucket";
+import { storedObjects } from "../../../../drills/grounds/daemons/volumes/bucket";
 import { replayFault } from "../../../../drills/grounds/daemons/volumes/faultyProxy";
 import type { Context } from "../../../../drills/grounds/realNode/pods/podDrill";
 import { sqlOf } from "../../../../drills/grounds/realNode/postgres/deployment";
@@ -27,13 +31,12 @@ const keys = async (): Promise<readonly string[]> =>
   (await objects()).map(({ key }) => key).toSorted();
 
 /** As if that time had passed since each base backup. A failed one has no end time. */
-async function age(days: number): Promise<void> {
-  for (const { key, content } of (await objects()).filter((one) =>
-    one.key.endsWith("backup.info"),
-  )) {
-    const earlier = (day: string): string =>
-      new Date(Date.parse(day) - days * 86_400_000).toISOString().slice(0, 10);
-    await putObject(key, content.toString().replaceAll(/(?<=^\w+_time=)\d\S+/gm, earlier));
+async function age(decrypted: Folder, days: number): Promise<void> {
+  const earlier = (day: string): string =>
+    new Date(Date.parse(day) - days * 86_400_000).toISOString().slice(0, 10);
+  for (const { path } of await decrypted.files(`/${folder}/base/*/backup.info`)) {
+    const { stdout } = await decrypted.call("cat", path);
+    await decrypted.write(path, Buffer.from(stdout.replaceAll(/(?<=^\w+_time=)\d\S+/gm, earlier)));
   }
 }
 
@@ -59,7 +62,15 @@ async function run(context: Context): Promise<void> {
     await context.step("deployment", () => deploy(context));
   const { settings } = await oneNodeProgram();
   const given = backupContextOf(context, settings);
-  const data = extended(given, { identity: undefined, run: withPlainBucket(given.run) });
+  const key = deriveKey(drillSeed, ...archiveKey).toString("hex");
+  const data = extended(given, {
+    identity: undefined,
+    archiveKey: key,
+    run: withPlainBucket(given.run),
+  });
+  const bucket = settings.features?.find((one) => one.key === "postgres")?.plan.backups?.[0]?.bucket;
+  if (bucket === undefined) throw new Error("PostgreSQL has no bucket");
+  const decrypted = data.bucket.decrypted(bucket, () => Promise.resolve(key));
   const sql = sqlOf(context, "photos");
   const hasRows = (count: number) =>
     context.eventually("rows", String(count), () => sql("SELECT count(*) FROM lost"));
@@ -80,7 +91,7 @@ async function run(context: Context): Promise<void> {
   const until = new Date().toISOString();
   await seconds(1);
   for (let batch = 0; batch < 2; batch += 1) await addRows();
-  await age(400);
+  await age(decrypted, 400);
   const before = await keys();
 
   await context.step("the bucket fails during the replay", async () => {
@@ -110,7 +121,7 @@ async function run(context: Context): Promise<void> {
   });
   await context.step("the retention", async () => {
     for (const days of [0, 20, 40]) {
-      if (days > 0) await age(20);
+      if (days > 0) await age(decrypted, 20);
       context.check(
         `expired files after ${days} days`,
         await expire(context, before),

@@ -3,6 +3,7 @@ import { runDrills } from "../../../../drills/grounds/daemons/run";
 import { runOnRealNode } from "../../../../drills/grounds/realNode/run";
 import { formerImage, options } from "../../../../drills/grounds/realNode/postgres/deployment";
 import { connections } from "./connections";
+import { encryption } from "./encryption";
 import { withoutReserve, withReserve } from "./fullDisk";
 import { loss } from "./loss";
 import { move } from "./move";
@@ -11,7 +12,8 @@ import { nodeName } from "./stack";
 
 /*
  * `node start.js features/postgres/drill/oneNode/main.ts [--logs <directory>]`. Each part needs those before it, except for
- * `--only psql`, `--only lost` and `--only move`. Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
+ * `--only psql`, `--only lost`, `--only move` and `--only encryption`.
+ * Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
  */
 
 // kubectl would leave its cache in the home directory.
@@ -34,5 +36,5 @@ const oneNode = {
 };
 
 runOnRealNode(__filename, oneNode, (stage) =>
-  runDrills(stage, [withoutReserve, withReserve, connections, psql, loss, move]),
+  runDrills(stage, [withoutReserve, withReserve, connections, psql, loss, move, encryption]),
 );

@@ -36,7 +36,8 @@ function exampleWith(own: Parameters<typeof sectionsWith>[0], more = {}): Promis
   return renderProgram(sections, { features: { ...features, priority } });
 }
 
-export const oneNodeProgram = (backup = appBackups): Promise<Program> => exampleWith({ backup });
+export const oneNodeProgram = (backup: object = appBackups): Promise<Program> =>
+  exampleWith({ backup });
 
 /** @param backup the section `hybrid:backup` */
 export const nasProgram = (backup: object): Promise<Program> => exampleWith({}, { backup });
