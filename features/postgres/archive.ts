@@ -41,7 +41,8 @@ export const withoutSuffix = (path: string): string =>
   path.endsWith(encryptedSuffix) ? path.slice(0, -encryptedSuffix.length) : path;
 
 /** The errors of rclone's `crypt`. Older versions report a wrong key as they report a cut connection. */
-const undecryptable = /failed to authenticate|bad magic|too short to be encrypted|truncated block|unexpected EOF/;
+const undecryptable =
+  /failed to authenticate|bad magic|too short to be encrypted|truncated block|unexpected EOF/;
 
 function segmentOf(path: string): readonly Segment[] {
   const [, ...parts] = /^wals\/\w+\/([\dA-F]{8})([\dA-F]{8})([\dA-F]{8})\.gz$/.exec(path) ?? [];

@@ -78,7 +78,7 @@ const serverOptions = {
   RCLONE_S3_UPLOAD_CONCURRENCY: "2",
   RCLONE_BUFFER_SIZE: "1M",
   // A standby asks the archive before its primary, so a failure must come soon.
-  RCLONE_LOW_LEVEL_RETRIES: "3",
+  RCLONE_LOW_LEVEL_RETRIES: "2",
   RCLONE_CONTIMEOUT: "10s",
   // The download of a base backup is one request.
   RCLONE_SERVER_READ_TIMEOUT: "0",

@@ -86,12 +86,12 @@ describe("hybrid:backup", () => {
     const { requests } = await recordStack(sections, features);
     const clients = requests
       .map(({ name, properties }) => ({ name, text: JSON.stringify(properties) }))
-      .filter(({ text }) => /RCLONE_CONFIG_STORE_ENDPOINT/.test(text));
+      .filter(({ text }) => text.includes("RCLONE_CONFIG_STORE_ENDPOINT"));
     expect(clients.map(({ name }) => name).join()).toMatch(
       /(?=.*etcd)(?=.*vault)(?=.*dns)(?=.*postgres)/,
     );
-    const hasRoot = /BEGIN CERTIFICATE/;
-    expect(clients.filter(({ text }) => !hasRoot.test(text)).map(({ name }) => name)).toEqual([]);
+    const withoutRoot = clients.filter(({ text }) => !text.includes("BEGIN CERTIFICATE"));
+    expect(withoutRoot.map(({ name }) => name)).toEqual([]);
     expect(await packViolations(sections, requests)).toEqual([]);
   });
 

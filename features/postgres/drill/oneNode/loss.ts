@@ -68,7 +68,8 @@ async function run(context: Context): Promise<void> {
     archiveKey: key,
     run: withPlainBucket(given.run),
   });
-  const bucket = settings.features?.find((one) => one.key === "postgres")?.plan.backups?.[0]?.bucket;
+  const bucket = settings.features?.find((one) => one.key === "postgres")?.plan.backups?.[0]
+    ?.bucket;
   if (bucket === undefined) throw new Error("PostgreSQL has no bucket");
   const decrypted = data.bucket.decrypted(bucket, () => Promise.resolve(key));
   const sql = sqlOf(context, "photos");
