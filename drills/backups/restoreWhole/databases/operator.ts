@@ -162,7 +162,9 @@ export class Operator {
     const place = await placeIn(client, archiver);
     if (!archiver || running.place === undefined || isDeepStrictEqual(running.place, place)) return;
     running.place = place;
-    await running.instance.archiveTo(place, needsEmpty(cluster));
+    // The plugin requires an empty folder only until the first upload of a cluster.
+    const uploads = await running.instance.sql("SELECT archived_count FROM pg_stat_archiver");
+    await running.instance.archiveTo(place, needsEmpty(cluster) && uploads === "0");
   }
 
   async #bootstrap(client: WatchedClient, cluster: ApiObject, running: Running): Promise<void> {
