@@ -34,6 +34,6 @@ $(BARMAN):
 	@rm -rf $@.d && python3 -m zipfile -e $< $@.d && python3 -m compileall -qq -b --invalidation-mode unchecked-hash -d /barman.zip/barman $@.d/barman
 	@python3 -m zipfile -c $@ $@.d/barman && rm -r $@.d
 
-# The rclone of Debian has no S3 server, and that of conda-forge keeps each base backup in memory.
+# The rclone of Debian has no S3 server, and that of conda-forge crashes at the first upload to it.
 $(BIN)/pinned-rclone: $(wildcard tools/go/rclone/*) | go
 	@$(STEP) rclone "building rclone (minutes, once)" "$(AGAIN)" $(call go_build,tools/go/rclone,-ldflags "-s -w" .)

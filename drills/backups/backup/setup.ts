@@ -13,7 +13,9 @@ import {
   operatorImage,
   operators,
   postgresImage,
+  rcloneImage,
 } from "../../grounds/realNode/postgres/deployment";
+import { pinnedRclone } from "../../grounds/daemons/volumes/kubelet";
 import { paused, startCrossplane } from "../../grounds/realNode/selfService/crossplane";
 import { bucketImages, otherDefinitions, recount } from "../../grounds/realNode/selfService/setup";
 import type { Drill } from "../../harness/drill";
@@ -32,7 +34,7 @@ export const options = {
     shellImage,
     { name: images.restic, conda: ["restic>=0.18"], debian: ["jq", "util-linux"] },
     { name: images.python, conda: ["python=3.15"] },
-    { name: images.rclone, conda: ["rclone"] },
+    rcloneImage,
     { name: images.age, debian: ["age", "bash", "curl", "jq"] },
     postgresImage,
     archiverImage,
@@ -41,7 +43,14 @@ export const options = {
   ],
   nodes: [{ name: nodeName, labels: onSite("home") }],
   needs: {
-    programs: [...operators, "weed", "crossplane", "function-go-templating", "pulumi"],
+    programs: [
+      ...operators,
+      "weed",
+      "crossplane",
+      "function-go-templating",
+      "pulumi",
+      pinnedRclone,
+    ],
     commands: { curl: "curl", rclone: "rclone", script: "bsdutils" },
   },
 };

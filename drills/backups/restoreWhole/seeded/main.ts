@@ -26,6 +26,7 @@ runInside(
     const stage = await Stage.open({ root, directory: "/run/lab" });
     const context = new DrillContext(stage, (text) => process.stdout.write(text));
     const [node, operator] = [await HomeNode.start(stage.lab), await Operator.start(stage.lab)];
+    node.hasArchiveServer = true;
     let code = 1;
     await withEstate(context, async (estate) => {
       const notes = new Notes(estate, node, operator);

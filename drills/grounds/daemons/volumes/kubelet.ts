@@ -231,9 +231,13 @@ export function realPods(
         (sources.hasArchiveServer && isArchiveServer(pod)),
     );
     powerFailure.throwIfAborted();
-    const wanted = pods.filter(
+    const scheduled = pods.filter(
       (pod) => !("deletionTimestamp" in pod.metadata) && textAt(pod, "spec", "nodeName") !== "",
     );
+    // The archive servers of all nodes would need the same port.
+    const servers = scheduled.filter(isArchiveServer);
+    const server = servers.find((pod) => started.has(uidOf(pod))) ?? servers[0];
+    const wanted = scheduled.filter((pod) => pod === server || !servers.includes(pod));
     for (const [uid, deletion] of started)
       if (!wanted.some((pod) => uidOf(pod) === uid)) deletion.abort();
     for (const pod of wanted.filter((one) => !started.has(uidOf(one)))) {
