@@ -56,7 +56,7 @@ it.each<[string, readonly string[] | undefined]>([
   ["first-up", [...realNodeNeeds.programs, ...talosClusterNeeds.programs]],
   ["talos-cluster", [...realNodeNeeds.programs, ...talosClusterNeeds.programs]],
   ["two-sites", [...realNodeNeeds.programs, ...talosClusterNeeds.programs]],
-  ["vault", vaultNeeds(flavors.openbao).programs],
+  ["vault", [...(vaultNeeds(flavors.openbao).programs ?? []), "former-bao"]],
   ["hashicorp-vault", vaultNeeds(flavors.vault).programs],
   ["verify", [...realNodeNeeds.programs, ...verifyNeeds.programs]],
   ["volumes", volumeNeeds.programs],
