@@ -160,6 +160,8 @@ export function createArchiveServer(
   const pod = {
     automountServiceAccountToken: false,
     enableServiceLinks: false,
+    // Without it, the instances of a full node cannot upload.
+    priorityClassName: "system-node-critical",
     securityContext: snapshotUser,
     containers: [serverContainer(bucket)],
     volumes: [{ name: "work", emptyDir: {} }],

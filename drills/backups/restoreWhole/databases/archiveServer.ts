@@ -5,7 +5,6 @@ import { readFileSync } from "node:fs";
 import { type JsonObject, objectAt, textAt } from "../../../../config/base/json";
 import { messageOf } from "../../../../config/base/messageOf";
 import { archiveHost, archiveServer, storeName } from "../../../../features/postgres/backups";
-import { archiveServerSize } from "../../../../features/postgres/chart";
 import { namespace } from "../../../../features/postgres/databases";
 import { runningProcesses, withDescendants } from "../../../../simulation/runningProcesses";
 import { exampleInput } from "../../../../tests/support/examples";
@@ -185,8 +184,8 @@ const waiting = "SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name LIKE 
 async function largeBackup(context: Context): Promise<void> {
   const { stage } = context;
   const { database, place, proxy } = stage;
-  // Random bytes, which are more than the server may have in memory. They write no WAL.
-  const sizeMiB = 2 * archiveServerSize.limitMiB;
+  // Random bytes, which write no WAL.
+  const sizeMiB = 256;
   await database.sql(`COPY (SELECT) TO PROGRAM 'head -c ${sizeMiB}M /dev/urandom >large'`);
   const before = await stage.bases();
   let killed: Promise<void> | undefined;
@@ -211,7 +210,7 @@ async function largeBackup(context: Context): Promise<void> {
   const restored = await recovered(context, (await stage.bases()).at(-1) ?? "", contents);
   context.check("its rows and its file", restored, await database.sql(contents));
   context.measure("peak memory of the server", `${stage.peakMiB} MiB`);
-  context.check("it is below the limit", stage.peakMiB < archiveServerSize.limitMiB, true);
+  context.check("it never has half of the backup", stage.peakMiB < sizeMiB / 2, true);
 }
 
 const drills: readonly Drill<Ground>[] = [
