@@ -94,7 +94,7 @@ it.each<[string, OwnProgram, RegExp]>([
   );
   expect(stdout).toMatch(message);
   expect(stdout).not.toMatch(/\n\s+at /);
-  expect(stdout.includes("hybrid:nodes")).toBe(given.loadsConfig === true);
+  expect(stdout.includes("hybrid:nodes: is missing")).toBe(given.loadsConfig === true);
   expect([code === 0, await differences()]).toEqual([false, []]);
 });
 
