@@ -101,7 +101,7 @@ async function acrossUpdate(family: Family): Promise<void> {
   });
   const [clear, third, last] = [await clearFiles(family), await diary.write(), await diary.write()];
   await context.step("the sheet of 0.8.0 restores the rows of both forms", async () => {
-    requireEnd(context, await family.hybrid("backup"), 0);
+    requireEnd(context, await family.hybrid("backup tasks state"), 0);
     await diary.checkLeak(last, false);
     await diary.restoreFromSheet(last);
   });
@@ -139,7 +139,7 @@ async function ofRelease(family: Family): Promise<void> {
 async function ofNewCluster(family: Family): Promise<void> {
   const { context } = family;
   const diary = await Diary.deploy(family);
-  requireEnd(context, await family.hybrid("backup"), 0);
+  requireEnd(context, await family.hybrid("backup tasks state"), 0);
   const [first, second] = [await diary.write(), await diary.write()];
   requireEnd(context, await family.hybrid("postgres backup"), 0);
   await context.step("from the sheet, to a moment", () =>
