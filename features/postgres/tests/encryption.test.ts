@@ -36,6 +36,7 @@ import { type FakeProgram, runHybrid } from "../../../tests/support/runHybrid";
 import { postgres } from "..";
 import { Archive } from "../archive";
 import { archiveHost, objectStore } from "../backups";
+import { recordTest } from "../source";
 import { planTarget } from "../target";
 
 const backup = { bucket: "backups", endpoint: "https://s3.example.net" };
@@ -171,6 +172,22 @@ describe("an archive of both forms, with the real rclone", () => {
     const [file = ""] = globSync(`${directory}/**/*2.gz.bin`);
     expect(readFileSync(file).toString("latin1", 0, 6)).toBe("RCLONE");
     expect(await plan("key")).toMatchObject({ time: at(4), target: { backupID: baseIdOf(at(1)) } });
+  });
+
+  it("records a test only if it has restored an encrypted base backup", async () => {
+    const decrypted = withKey("key");
+    for (const [name, content] of Object.entries(baseFiles(at(3), 2)))
+      await decrypted.write(`tested/${name}`, content);
+    for (const [name, content] of Object.entries(baseFiles(at(1), 1)))
+      await client.folder(bucket).write(`tested/${name}`, content);
+    const archive = await Archive.open(client.folder(bucket), decrypted, "tested");
+    const context = { bucket: client, cluster: { ask: () => Promise.resolve({}) } };
+    const isRecordedAfter = async (time: string): Promise<boolean> => {
+      const target = { backupID: baseIdOf(time) };
+      await recordTest(context as never, { id: time, time, archive, bucket, target });
+      return (await client.folder(bucket).names("tested")).includes(testedFile);
+    };
+    expect([await isRecordedAfter(at(1)), await isRecordedAfter(at(3))]).toEqual([false, true]);
   });
 
   it("fails with another key, and does not end at the unencrypted files", async () => {

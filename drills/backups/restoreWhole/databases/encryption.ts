@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { root } from "../../../../config/base/root";
+import { testedFile } from "../../../../migrations/backups/clearArchive";
 import { deployFirst, initStack } from "../../../grounds/cluster/estate";
 import { app, up } from "../../../grounds/cluster/home";
 import { withRelease } from "../../../grounds/cluster/release";
@@ -7,6 +8,7 @@ import { seconds } from "../../../grounds/daemons/command";
 import { objectsWith } from "../../../grounds/daemons/volumes/leaks";
 import { idleCron } from "../../../grounds/idleCron";
 import { checkEnd, requireEnd } from "../../../harness/hybrid";
+import { stack } from "../../../harness/owner";
 import { releaseCommits } from "../../../harness/releaseSources";
 import type { Family } from "./family";
 import type { Scenario } from "./ground";
@@ -109,15 +111,22 @@ async function acrossUpdate(family: Family): Promise<void> {
     for (const row of [third, first]) await diary.restoreAt(row);
   });
   await context.step("the unencrypted files expire after a test and the retention", async () => {
-    const doctor = () => family.hybrid("doctor --only postgres");
-    for (const days of [0, 20, 40]) {
+    const { bucket, operator } = family.ground;
+    const doctor = await family.hybrid("doctor --only postgres");
+    checkEnd(context, doctor, 1, "until an encrypted backup has passed a test");
+    for (const line of ["postgres backup", "backup --test tasks"])
+      requireEnd(context, await family.hybrid(line), 0);
+    // The command refuses a backup of the future, so the test comes first, and its record is put aside.
+    const record = `${stack}/postgres/postgres-pg18/${testedFile}`;
+    const content = await bucket.request("GET", record);
+    await bucket.request("DELETE", record);
+    for (const days of [20, 40]) {
       clock.days = days;
-      await Promise.all(family.ground.operator.instances.map((one) => one.restart()));
+      await Promise.all(operator.instances.map((one) => one.restart()));
       context.check(`expired after ${days} days without a test`, await expire(family, clear), []);
     }
-    checkEnd(context, await doctor(), 1, "until an encrypted backup has passed a test");
-    requireEnd(context, await family.hybrid("backup --test tasks"), 0);
-    context.check("expired after the test", await expire(family, clear), clear);
+    await bucket.request("PUT", record, content);
+    context.check("expired with the test", await expire(family, clear), clear);
     await diary.checkLeak(first, false);
   });
 }
