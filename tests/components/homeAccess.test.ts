@@ -156,7 +156,7 @@ describe("in the hybrid cluster", () => {
   it("orders a wildcard, which publishes no host name", () => {
     expect(specOf("hybrid", "Certificate", "home-proxy")).toMatchObject({
       dnsNames: ["*.home.example.org"],
-      issuerRef: { name: valueAt(inputs("hybrid", "ClusterIssuer")[0], "metadata", "name") },
+      issuerRef: { name: "letsencrypt-production" },
       additionalOutputFormats: [{ type: "CombinedPEM" }],
     });
   });

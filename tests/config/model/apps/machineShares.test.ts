@@ -186,8 +186,10 @@ describe("the objects", () => {
       requests
         .map(({ properties }) => properties)
         .filter((one) => one["kind"] === kind)
-        .filter(
-          (one) => kind === "DaemonSet" || textAt(one, "spec", "storageClassName") === "shared",
+        .filter((one) =>
+          kind === "DaemonSet"
+            ? textAt(one, "metadata", "name").startsWith("share")
+            : textAt(one, "spec", "storageClassName") === "shared",
         );
     const saved = all("PersistentVolumeClaim").filter(
       (one) => textAt(one, "metadata", "annotations", "hybrid.cluster/backup") === "true",
