@@ -28,7 +28,7 @@ export function checkScreen(
     .replaceAll("\r", "")
     .replaceAll(/^.* …\n/gm, "")
     // Only a busy machine waits this long.
-    .replaceAll(/^\S+: waiting for .*\n( {2}.*\n)*/gm, "");
+    .replaceAll(/^\S+: (\d+ done|waiting for ).*\n( {2}.*\n)*/gm, "");
   const screen = `${ownValues.reduce((text, [own, shown]) => text.replaceAll(own, shown), lasting).trim()}\n`;
   if (process.env["RECORD"]) writeFileSync(file, screen);
   const recorded = existsSync(file) ? readFileSync(file, "utf8") : "";
