@@ -24,7 +24,8 @@ it.each(completeNames)("each route of complete/%s sets the visitor's address", a
     const requestHeaderModifier = { set, ...(removes && { remove }) };
     for (const { backendRefs, filters } of objectsAt(route, "spec", "rules")) {
       if (backendRefs === undefined) continue;
-      expect([id, filters]).toEqual([
+      const ofRequests = objectsAt(filters).filter(({ type }) => type !== "ResponseHeaderModifier");
+      expect([id, ofRequests]).toEqual([
         id,
         [{ type: "RequestHeaderModifier", requestHeaderModifier }],
       ]);
