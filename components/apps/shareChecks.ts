@@ -170,5 +170,8 @@ export function shareChecks(
     );
   // A new cluster has no list, and its shares are not new.
   const [first, second] = isRestore() ? [createList, createJob] : [createJob, createList];
-  return [second({ dependsOn: [first({})] })];
+  // The state records no dependency between them: with `--target`, the engine fails on one that has changed its direction.
+  const earlier = first({});
+  const dependsOn = new Promise<string>((resolve) => earlier.urn.apply(resolve)).then(() => []);
+  return [earlier, second({ dependsOn })];
 }

@@ -143,14 +143,21 @@ describe("the objects", () => {
       (find(kind, app, name)?.dependsOn ?? [])
         .filter((id) => id.endsWith("share-check"))
         .map((id) => id.replace(/.*:(\w+)::.*/, "$1"));
-    return { requests, find, waitsFor };
+    const checks = requests
+      .filter(({ name }) => name.endsWith("-files-share-check"))
+      .map(({ properties }) => textAt(properties, "kind"))
+      .map((kind) => [kind, waitsFor(kind, "files", "share-check")]);
+    return { requests, find, waitsFor, checks };
   }
 
   it("mark a share, then list it, and then start the pods that check it", async () => {
-    const { requests, find, waitsFor } = await render();
-    expect(waitsFor("ConfigMap", "files", "share-check")).toEqual(["Job"]);
-    expect(waitsFor("Deployment", "files", "files")).toEqual(["ConfigMap"]);
-    expect(waitsFor("CronJob", "nightly", "nightly")).toEqual(["ConfigMap"]);
+    const { requests, find, waitsFor, checks } = await render();
+    expect(checks).toEqual([
+      ["Job", []],
+      ["ConfigMap", []],
+    ]);
+    expect(waitsFor("Deployment", "files", "files").toSorted()).toEqual(["ConfigMap", "Job"]);
+    expect(waitsFor("CronJob", "nightly", "nightly").toSorted()).toEqual(["ConfigMap", "Job"]);
     const stepsOf = (app: string): readonly string[] =>
       objectsAt(
         find("Deployment", app, app)?.properties,
@@ -189,7 +196,9 @@ describe("the objects", () => {
 
   it("list a share first in a restore, so that the Job marks no empty one", async () => {
     jest.replaceProperty(process, "env", { ...process.env, [restoreVariable]: "true" });
-    const { waitsFor } = await render();
-    expect(waitsFor("Job", "files", "share-check")).toEqual(["ConfigMap"]);
+    expect((await render()).checks).toEqual([
+      ["ConfigMap", []],
+      ["Job", []],
+    ]);
   });
 });
