@@ -1,7 +1,7 @@
 import type { RestoreJournal } from "../../backups/loss/journal";
+import { bucketContextOf } from "../../backups/recovery/context";
 import { acceptGaps, matchDatabases, undecidedApps } from "../../backups/recovery/moments";
 import { chooseBackups } from "../../backups/recovery/offers";
-import { extended } from "../../stack/context";
 import { momentOptionsOf, type RestoreRun } from "./context";
 
 /**
@@ -19,7 +19,8 @@ export async function decide(
   const undecided = undecidedApps(journal.recovery, run.settings);
   const options = { ...momentOptionsOf(run), isContinued, undecided, ids: run.options.backup };
   const chosen = await chooseBackups(journal.recovery, options);
-  const recovery = await matchDatabases(extended(source, { identity: undefined }), chosen, options);
+  const { resources } = (await source.state.decrypted()).deployment;
+  const recovery = await matchDatabases(bucketContextOf(source, resources), chosen, options);
   const waiting = recovery.waiting.filter(({ name }) => undecided.includes(name));
   await acceptGaps(isContinued ? { ...recovery, stores: [], waiting } : recovery, options);
   return { ...journal, recovery };

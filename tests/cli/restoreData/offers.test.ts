@@ -49,6 +49,7 @@ async function plan(
   const typed = [...answers];
   const run = extended(bucket, {
     options: { skip: [], backup: ids },
+    state: { decrypted: () => Promise.resolve({ deployment: { resources: [] } }) },
     consent: { yes: answers.length === 0 },
     terminal: { isInteractive: true, confirm: () => Promise.resolve(typed.shift()) },
   }) as unknown as RestoreRun;
