@@ -266,7 +266,9 @@ class Home {
   async #directoryOf(place: Place): Promise<string> {
     const { node } = this.ground;
     if (place === "wiki" || place === "player") {
-      const pod = (await node.list("Pod", place)).find((one) => !isRealPod(one));
+      const pod = (await node.list("Pod", place)).find(
+        (one) => !isRealPod(one) && one.metadata.name.startsWith(`${place}-`),
+      );
       return pod ? node.mount(pod, "data") : node.disk(place, "data");
     }
     if (place !== "photos")
