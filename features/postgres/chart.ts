@@ -75,5 +75,5 @@ export const barmanCloud = {
 /** The container of the plugin. It needs the limit during a base backup. */
 export const archiverSize = size(10, 40, 384);
 
-/** The server that encrypts the archive. It needs about 12 MiB for each upload, whatever its size, and all clusters upload at once. */
-export const archiveServerSize = size(10, 24, 512);
+/** The server that encrypts the archive. It needs about 12 MiB for each upload, whatever its size. With a higher limit, a full VPS has no room for it. */
+export const archiveServerSize = size(10, 24, 128);
