@@ -1,5 +1,5 @@
 import type { RestoreJournal } from "../../backups/loss/journal";
-import { bucketContextOf } from "../../backups/recovery/context";
+import type { BucketContext } from "../../backups/loss/loss";
 import { acceptGaps, matchDatabases, undecidedApps } from "../../backups/recovery/moments";
 import { chooseBackups } from "../../backups/recovery/offers";
 import { momentOptionsOf, type RestoreRun } from "./context";
@@ -7,11 +7,11 @@ import { momentOptionsOf, type RestoreRun } from "./context";
 /**
  * Chooses the backups of the files, and then the times of their databases.
  *
- * @param source the stack that has the backups
+ * @param source the stack that has the backups, with its keys
  * @param isContinued only what has waited for a choice changes
  */
 export async function decide(
-  source: RestoreRun,
+  source: BucketContext,
   run: RestoreRun,
   journal: RestoreJournal,
   isContinued: boolean,
@@ -19,8 +19,7 @@ export async function decide(
   const undecided = undecidedApps(journal.recovery, run.settings);
   const options = { ...momentOptionsOf(run), isContinued, undecided, ids: run.options.backup };
   const chosen = await chooseBackups(journal.recovery, options);
-  const { resources } = (await source.state.decrypted()).deployment;
-  const recovery = await matchDatabases(bucketContextOf(source, resources), chosen, options);
+  const recovery = await matchDatabases(source, chosen, options);
   const waiting = recovery.waiting.filter(({ name }) => undecided.includes(name));
   await acceptGaps(isContinued ? { ...recovery, stores: [], waiting } : recovery, options);
   return { ...journal, recovery };

@@ -24,6 +24,7 @@ import {
   requestedTime,
   usePassphrase,
 } from "./context";
+import { bucketContextOf } from "../../backups/recovery/context";
 import { recoveryText } from "../../backups/recovery/text";
 import { decide } from "./decisions";
 import { carryOut } from "./execute";
@@ -151,7 +152,8 @@ export async function run(typed: RestoreInvocation): Promise<number> {
     checkSkipped(journal.recovery, options.skip);
     refuseIdleExport(located, journal);
     const continued = await openStack(target);
-    const decided = await decide(continued, continued, journal, true);
+    const { resources } = (await continued.state.decrypted()).deployment;
+    const decided = await decide(bucketContextOf(continued, resources), continued, journal, true);
     terminal.print(
       `An earlier restore has not ended. This command continues its plan${options.at ? ", whatever --at says" : ""}.\nFinished parts are not written again. After a further loss, add --plan-again.\n\n${recoveryText(decided.recovery)}\n`,
     );
@@ -186,7 +188,12 @@ export async function run(typed: RestoreInvocation): Promise<number> {
       ...unmetNeeds(planned, proposed.recovery),
     ]),
   ];
-  proposed = await decide(opened, planned, proposed, proposed.recovery.id === proposed.follows);
+  proposed = await decide(
+    bucketContextOf(opened, found.resources),
+    planned,
+    proposed,
+    proposed.recovery.id === proposed.follows,
+  );
   planned.progress.say(proposalText(planned, { ...found, journal: proposed, notes }, outlook));
   await terminal.requireConsent(
     `Restore ${into === undefined ? "" : `${stack} into `}the stack ${target.stack}?`,

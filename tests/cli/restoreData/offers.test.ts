@@ -49,12 +49,16 @@ async function plan(
   const typed = [...answers];
   const run = extended(bucket, {
     options: { skip: [], backup: ids },
-    state: { decrypted: () => Promise.resolve({ deployment: { resources: [] } }) },
     consent: { yes: answers.length === 0 },
     terminal: { isInteractive: true, confirm: () => Promise.resolve(typed.shift()) },
   }) as unknown as RestoreRun;
   const journal = JSON.stringify({ recovery: earlier ?? (await planRecovery(bucket, loss)) });
-  const { recovery } = await decide(run, run, JSON.parse(journal) as RestoreJournal, isContinued);
+  const { recovery } = await decide(
+    bucket,
+    run,
+    JSON.parse(journal) as RestoreJournal,
+    isContinued,
+  );
   const { parts = [] } = recovery.waiting.find(({ name }) => name === "wiki") ?? {};
   const times = parts.map(({ time, isUndecided }) => (isUndecided ? "undecided" : time));
   const until = recovery.stores.find(({ name }) => name === "wiki-db")?.until;
