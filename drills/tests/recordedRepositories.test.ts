@@ -44,7 +44,7 @@ it.each([
     });
     const repositoryKeys = { key, oldPassword: password };
     const repositories = await repositoriesOf(
-      extended(context, { identity: undefined, repositoryKeys }),
+      extended(context, { identity: undefined, archiveKey: undefined, repositoryKeys }),
     );
     const newest = (await repositories.snapshots(name)).at(-1);
     expect(newest).toMatchObject({ host, backup: { isIncomplete: false } });

@@ -25,7 +25,11 @@ function contextWith(key: string): BucketContext {
     run: (program, args, options) =>
       run(program, args, { ...options, env: { ...options?.env, ...options?.variables, PATH } }),
   });
-  return extended(context, { identity: undefined, repositoryKeys: { key, oldPassword: "" } });
+  return extended(context, {
+    identity: undefined,
+    archiveKey: undefined,
+    repositoryKeys: { key, oldPassword: "" },
+  });
 }
 
 const snapshots = async (key = "key") => (await repositoriesOf(contextWith(key))).snapshots("wiki");

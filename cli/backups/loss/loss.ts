@@ -15,8 +15,8 @@ export interface BucketContext extends Omit<BackupContext, "cluster"> {
   readonly identity: string | undefined;
   /** The values of `platformSecret`, from which the passwords of restic follow. */
   readonly repositoryKeys?: { readonly key: string; readonly oldPassword: string };
-  /** Decrypts PostgreSQL's archive. */
-  readonly archiveKey?: string | undefined;
+  /** Decrypts PostgreSQL's archive; undefined if the state has no seed, and so no encrypted archive. */
+  readonly archiveKey: string | undefined;
 }
 
 export interface DataContext extends BucketContext, BackupContext {}

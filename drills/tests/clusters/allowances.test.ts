@@ -257,7 +257,7 @@ describeWithControlPlane("the commands in a cluster with allowances", () => {
     const limited = limitedClassesOf({ ...settings, hetznerVolumes: { "team/fast": one } });
     controlPlane = await startAlone(directory, {}, [limitedClaimsPlugin(limited)]);
     const given = contextOfKubeconfig(controlPlane.adminKubeconfig);
-    context = extended(given, { settings, identity: undefined });
+    context = extended(given, { settings, identity: undefined, archiveKey: undefined });
     for (const name of [hcloud, "older"]) await send(classOf(name));
     for (const policy of allowancePolicies({ classes: [hcloud], keys: allowed }))
       await send(plain(policy), allowanceManager);

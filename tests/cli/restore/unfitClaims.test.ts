@@ -47,7 +47,11 @@ it("creates a lost claim with the raised size of the stack file", async () => {
     node: "",
     isReplica: false,
   };
-  await createClaim(extended(cluster.context(), { identity: undefined, settings }), lost, false);
+  await createClaim(
+    extended(cluster.context(), { identity: undefined, archiveKey: undefined, settings }),
+    lost,
+    false,
+  );
   expect(cluster.api.objects.get(lost.path)).toHaveProperty(
     "spec.resources.requests.storage",
     "20Gi",

@@ -141,6 +141,7 @@ export function bucketWith(choice: BucketChoice = {}): BucketContext {
   return extended(fakeContext(), {
     settings,
     identity: undefined,
+    archiveKey: undefined,
     repositoryKeys: { key: "key", oldPassword: "old" },
     secrets: () => Promise.resolve({ backupAccessKeyId: "key-id", backupSecretKey: "key-secret" }),
     run,

@@ -60,7 +60,7 @@ async function start(volumes: readonly JsonObject[] = []) {
     withoutBackup: [],
     ...none,
   };
-  const context = extended(cluster.context(), { identity: undefined });
+  const context = extended(cluster.context(), { identity: undefined, archiveKey: undefined });
   return {
     api,
     run: (...holds: Hold[]) => holdBack(context, recovery, () => undefined, holds),

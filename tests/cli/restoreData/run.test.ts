@@ -82,7 +82,7 @@ async function start(plan = recovery, hasDns = false) {
   const own = cluster.context();
   const zones = [{ name: "example.org" }] as unknown as typeof own.settings.dns.zones;
   const settings = hasDns ? { ...own.settings, dns: { ...own.settings.dns, zones } } : own.settings;
-  const context = extended(own, { identity: undefined, settings });
+  const context = extended(own, { identity: undefined, archiveKey: undefined, settings });
   await (await RestoreRecord.create(context.cluster, plan)).finish(steps.claims);
   /** The snapshots that Jobs have read, and the objects in the order of their creation. */
   const [read, created] = [new Set<string>(), new Set<string>()];

@@ -55,7 +55,7 @@ beforeEach(async () => {
       return { ...(await ran({})), bytes: Buffer.from(sealed) };
     },
   });
-  context = extended(base, { identity });
+  context = extended(base, { identity, archiveKey: undefined });
 });
 
 afterEach(closeFakes);

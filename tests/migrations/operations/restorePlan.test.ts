@@ -71,7 +71,7 @@ it("finishes a restore of 0.4.0: the last backup until its time, into the lost c
     written.add(`${valueOf("SNAPSHOT")} into ${valueOf("CLAIMS")}`);
     return "";
   };
-  const context = extended(cluster.context(), { identity: undefined });
+  const context = extended(cluster.context(), { identity: undefined, archiveKey: undefined });
   const record = await RestoreRecord.read(context.cluster);
   const [waiting] = record?.waiting ?? [];
   if (record === undefined || waiting === undefined) throw new Error("no record");
