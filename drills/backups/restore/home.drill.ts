@@ -130,15 +130,7 @@ async function loseHome(estate: Estate, owner: Owner): Promise<void> {
   await putBackup(bucket, owner, "photos");
   burnHome(estate);
   accounts.proxmoxTokens = [proxmoxToken(2)];
-  const args = [
-    "restore",
-    "--lost",
-    "home",
-    "--proxmox",
-    vendors.proxmox,
-    "--proxmox-fingerprint",
-    vendors.proxmoxFingerprint,
-  ];
+  const args = ["restore", "--lost", "home", ...vendors.proxmoxOptions];
   const variables = { PROXMOX_VE_API_TOKEN: proxmoxToken(2) };
   const file = readStackFile(owner.project, stack);
   checkEnd(context, await owner.hybrid(args, { variables }), 1, "EUR a month", "not confirmed");

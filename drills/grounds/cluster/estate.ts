@@ -5,7 +5,6 @@ import { qualifiedName } from "../../../cli/stack/cluster/objects";
 import { parseSheet, sheetFile } from "../../../cli/backups/sheet/sheet";
 import { type JsonObject, textAt } from "../../../config/base/json";
 import type { HetznerTokens } from "../../../simulation/http/hetzner";
-import type { ServedVendors } from "../../../simulation/http/serveVendors";
 import { ProxmoxCluster } from "../../../simulation/proxmox/cluster";
 import { stopVm } from "../../../simulation/proxmox/vmPower";
 import {
@@ -18,7 +17,7 @@ import { requireEnd, types } from "../../harness/hybrid";
 import type { DrillContext } from "../../harness/drill";
 import { prepareForLab, Owner, stack, type Typed } from "../../harness/owner";
 import { up } from "./home";
-import { startVendors } from "./vendors";
+import { type OwnerVendors, startVendors } from "./vendors";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import type { Finished } from "../../../lab/lab";
 import { DrillBucket } from "./bucket";
@@ -34,7 +33,7 @@ export const proxmoxToken = (number: number): string =>
 /** All that an owner can lose, and the bucket. */
 export interface Estate {
   readonly context: DrillContext;
-  readonly vendors: ServedVendors;
+  readonly vendors: OwnerVendors;
   readonly bucket: DrillBucket;
   /** The tokens that the vendors accept. */
   readonly accounts: { hetznerTokens: HetznerTokens; proxmoxTokens: readonly string[] };
@@ -104,10 +103,11 @@ export async function initStack(
   owner: Owner,
   { name = stack, shape, sections, endpoint = bucket.endpoint, machine }: StackChoice,
 ): Promise<void> {
-  // An earlier release lacks the option, and accepts any certificate.
-  const option = "--proxmox-fingerprint";
+  // An earlier release lacks the fingerprint's option, and accepts any certificate.
   const { stdout: help } = await owner.hybrid(["init", "--help"]);
-  const trust = help.includes(option) ? [option, vendors.proxmoxFingerprint] : [];
+  const proxmox = help.includes("--proxmox-fingerprint")
+    ? vendors.proxmoxOptions
+    : ["--proxmox", vendors.proxmox];
   const args = [
     [
       "init",
@@ -122,7 +122,7 @@ export async function initStack(
       `ops@${domain}`,
     ],
     ["--backup-endpoint", endpoint, "--backup-bucket", "drill"],
-    machine ?? (shape === "one-vps" ? [] : ["--proxmox", vendors.proxmox, ...trust]),
+    machine ?? (shape === "one-vps" ? [] : proxmox),
   ].flat();
   const variables = {
     HCLOUD_TOKEN: hetznerToken(1),
@@ -186,14 +186,7 @@ export function burnHome({ context }: Estate): void {
 
 /** Restores from the recovery sheet, after `burnHome`. */
 export function restoreAtNewHome({ sheet, vendors }: Estate, owner: Owner): Promise<Typed> {
-  const newHome = [
-    "--lost",
-    "home",
-    "--proxmox",
-    vendors.proxmox,
-    "--proxmox-fingerprint",
-    vendors.proxmoxFingerprint,
-  ];
+  const newHome = ["--lost", "home", ...vendors.proxmoxOptions];
   const variables = { PROXMOX_VE_API_TOKEN: proxmoxToken(1) };
   return owner.hybrid(["restore", sheet, ...newHome, "--yes"], { variables });
 }

@@ -51,16 +51,7 @@ export async function withHome(
     };
     const home = { context, owner, setApps };
     await context.step("a cluster on one VM", async () => {
-      const args = [
-        "init",
-        "--defaults",
-        "--shape",
-        "one-vm",
-        "--proxmox",
-        vendors.proxmox,
-        "--proxmox-fingerprint",
-        vendors.proxmoxFingerprint,
-      ];
+      const args = ["init", "--defaults", "--shape", "one-vm", ...vendors.proxmoxOptions];
       const names = ["--domain", domain, "--email", `ops@${domain}`];
       const variables = { PROXMOX_VE_API_TOKEN: token };
       checkEnd(context, await owner.hybrid([...args, ...names], { variables }), 0);

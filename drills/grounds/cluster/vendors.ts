@@ -13,6 +13,8 @@ import { serveImageFactory } from "./imageFactory";
 export interface OwnerVendors extends ServedVendors {
   /** The variables that lead an owner's commands to these vendors. */
   readonly variables: NodeJS.ProcessEnv;
+  /** The options with which `hybrid init` and `hybrid restore` find and trust this Proxmox VE. */
+  readonly proxmoxOptions: readonly string[];
 }
 
 /** Starts what `hybrid init` and `hybrid up` need: the APIs of the vendors, the Image Factory, and the lab's supervisor. */
@@ -44,6 +46,12 @@ export async function serveOwnerVendors(
       HYBRID_IMAGE_FACTORY: factory.url,
       HYBRID_PUBLIC_ADDRESS_URL: vendors.publicAddressUrl,
     },
+    proxmoxOptions: [
+      "--proxmox",
+      vendors.proxmox,
+      "--proxmox-fingerprint",
+      vendors.proxmoxFingerprint,
+    ],
     close: () => {
       vendors.close();
       factory.close();

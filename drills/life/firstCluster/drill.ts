@@ -7,7 +7,6 @@ import { loadBackupSettings } from "../../../cli/backups/state/settings";
 import { identityFile, passphraseFile } from "../../../cli/stack/passphrase";
 import { Faults } from "../../../simulation/faults";
 import { HetznerCloud } from "../../../simulation/hetzner/cloud";
-import type { ServedVendors } from "../../../simulation/http/serveVendors";
 import { ProxmoxCluster } from "../../../simulation/proxmox/cluster";
 import { atlas, hostsSetting } from "../../../simulation/proxmox/home";
 import { migrateVm } from "../../../simulation/proxmox/migration";
@@ -19,7 +18,7 @@ import { ApiClient } from "../../../lab/kubernetes/apiClient";
 import type { Finished } from "../../../lab/lab";
 import { enginesOf } from "../../../lab/supervisor/labProcesses";
 import { Owner, stack, prepareForLab } from "../../harness/owner";
-import { startVendors } from "../../grounds/cluster/vendors";
+import { type OwnerVendors, startVendors } from "../../grounds/cluster/vendors";
 import { checkEnd, type Conversation } from "../../harness/hybrid";
 
 /** Neither is contacted. A deployment refuses the domains and addresses of the documentation. */
@@ -36,7 +35,7 @@ interface FirstCluster {
   readonly context: DrillContext;
   readonly owner: Owner;
   readonly cloud: HetznerCloud;
-  readonly vendors: ServedVendors;
+  readonly vendors: OwnerVendors;
   /** The tokens that Hetzner knows. */
   readonly tokens: Record<string, "read" | "read and write">;
 }
@@ -84,14 +83,7 @@ async function init(first: FirstCluster): Promise<void> {
   const { context, owner, vendors } = first;
   const args = [
     ["init", "--defaults", "--shape", "hybrid", "--dns", "cluster", "--domain", domain],
-    [
-      "--email",
-      `ops@${domain}`,
-      "--proxmox",
-      vendors.proxmox,
-      "--proxmox-fingerprint",
-      vendors.proxmoxFingerprint,
-    ],
+    ["--email", `ops@${domain}`, ...vendors.proxmoxOptions],
   ].flat();
   const variables = { HCLOUD_TOKEN: hetznerToken, PROXMOX_VE_API_TOKEN: proxmoxToken };
   const command = (at?: Conversation["at"]): Promise<Finished> =>

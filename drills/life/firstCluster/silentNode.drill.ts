@@ -84,16 +84,7 @@ async function run(context: DrillContext): Promise<void> {
     });
     const owner = new Owner(context.stage, vendors.variables);
     await context.step("a VM never answers, and is destroyed", async () => {
-      await init(
-        context,
-        owner,
-        "--shape",
-        "one-vm",
-        "--proxmox",
-        vendors.proxmox,
-        "--proxmox-fingerprint",
-        vendors.proxmoxFingerprint,
-      );
+      await init(context, owner, "--shape", "one-vm", ...vendors.proxmoxOptions);
       prepareForLab(context, owner);
       checkEnd(context, await owner.hybrid(up(true)), 1, "nothing answers. Fix:", "proxmox.vlanId");
       await destroy(owner);

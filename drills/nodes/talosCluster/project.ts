@@ -74,15 +74,7 @@ export async function initWith(
 ): Promise<void> {
   const { owner, vendors } = context.stage;
   const args = [
-    [
-      "init",
-      "--defaults",
-      "--proxmox",
-      vendors.proxmox,
-      "--proxmox-fingerprint",
-      vendors.proxmoxFingerprint,
-      ...options,
-    ],
+    ["init", "--defaults", ...vendors.proxmoxOptions, ...options],
     ["--domain", domain, "--email", `ops@${domain}`],
   ].flat();
   const variables = { PROXMOX_VE_API_TOKEN: proxmoxToken, HCLOUD_TOKEN: hetznerToken };
