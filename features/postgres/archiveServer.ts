@@ -1,5 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import type { ContainerSize } from "../../catalog/chart";
 import { images } from "../../catalog/images";
 import { resourcesOf } from "../../catalog/values";
 import type { FeatureContext } from "../../components/features/context";
@@ -22,7 +23,6 @@ import { qualifiedName } from "../../config/model/features/planObjects";
 import type { BucketSettings } from "../../config/sections/bucket";
 import { withClearFiles } from "../../migrations/backups/clearArchive";
 import { archiveServer, bucketSecret, loginSecret } from "./backups";
-import { archiveServerSize } from "./chart";
 import { namespace } from "./databases";
 
 /*
@@ -84,7 +84,6 @@ const serverOptions = {
   RCLONE_SERVER_READ_TIMEOUT: "0",
   RCLONE_SERVER_WRITE_TIMEOUT: "0",
   RCLONE_LOG_LEVEL: "ERROR",
-  GOMEMLIMIT: `${archiveServerSize.limitMiB / 2}MiB`,
 };
 
 /** It starts without a request to the bucket. */
@@ -92,11 +91,15 @@ const serverScript = `export RCLONE_AUTH_KEY="\\"${loginSecret.user},$LOGIN\\""
 exec rclone serve s3 --addr :${archiveServer.port} --exclude '*${encryptedSuffix}' served:
 `;
 
-export function serverContainer(bucket: BucketSettings): k8s.types.input.core.v1.Container {
+function serverContainer(
+  bucket: BucketSettings,
+  size: ContainerSize,
+): k8s.types.input.core.v1.Container {
   // The server takes each folder of its root for a bucket. This one exists before its first file.
   const served = { TYPE: "combine", UPSTREAMS: `${bucket.bucket}=archive:` };
   const common = archiveContainer(bucket, serverScript, {
     ...serverOptions,
+    GOMEMLIMIT: `${size.limitMiB / 2}MiB`,
     ...remoteVariables("served", served),
   });
   return {
@@ -105,7 +108,7 @@ export function serverContainer(bucket: BucketSettings): k8s.types.input.core.v1
     env: [...common.env, secretVariable("LOGIN", { name: loginSecret.name, key: "secretKey" })],
     ports: [{ containerPort: archiveServer.port }],
     readinessProbe: { tcpSocket: { port: archiveServer.port }, periodSeconds: 5 },
-    resources: resourcesOf(archiveServerSize),
+    resources: resourcesOf(size),
   };
 }
 
@@ -113,6 +116,7 @@ export function serverContainer(bucket: BucketSettings): k8s.types.input.core.v1
 export function createArchiveServer(
   context: FeatureContext,
   bucket: BucketSettings,
+  size: ContainerSize,
 ): readonly pulumi.Resource[] {
   const { name, keys, secrets, opts } = context;
   const { port } = archiveServer;
@@ -163,7 +167,7 @@ export function createArchiveServer(
     // Without it, the instances of a full node cannot upload.
     priorityClassName: "system-node-critical",
     securityContext: snapshotUser,
-    containers: [serverContainer(bucket)],
+    containers: [serverContainer(bucket, size)],
     volumes: [{ name: "work", emptyDir: {} }],
   };
   const servers = new k8s.apps.v1.DaemonSet(

@@ -1,4 +1,4 @@
-import { type InstalledChart, size, vpsWorkload } from "../../catalog/chart";
+import { type ContainerSize, type InstalledChart, size, vpsWorkload } from "../../catalog/chart";
 
 export const images = {
   /** The variant `standard` has pgvector and all locales. */
@@ -75,5 +75,6 @@ export const barmanCloud = {
 /** The container of the plugin. It needs the limit during a base backup. */
 export const archiverSize = size(10, 40, 384);
 
-/** The server that encrypts the archive. It needs about 12 MiB for each upload, whatever its size. With a higher limit, a full VPS has no room for it. */
-export const archiveServerSize = size(10, 24, 128);
+/** The server that encrypts the archive. It needs about 12 MiB for each upload, and all clusters take their base backups at the same time. */
+export const archiveServerSize = (clusters: number): ContainerSize =>
+  size(10, 24, 16 * Math.max(8, clusters));

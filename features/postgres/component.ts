@@ -12,6 +12,7 @@ import type { Settings } from "../../config/sections/settings";
 import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { archiveContainer, createArchiveServer } from "./archiveServer";
 import { folderOf } from "./backups";
+import { archiveServerSize } from "./chart";
 import { clustersOf } from "./clusters";
 import { connectionOf, databasesOf, namespace, passwordSecret, retentionJob } from "./databases";
 import { databaseSecret } from "./requests";
@@ -70,7 +71,8 @@ const component: FeatureComponent<Postgres> = (context) => {
       retentionArgs(own, own.backup, settings),
       opts,
     );
-  const servers = own.backup ? createArchiveServer(context, own.backup) : [];
+  const serverSize = archiveServerSize(clustersOf(own, settings).length);
+  const servers = own.backup ? createArchiveServer(context, own.backup, serverSize) : [];
   return {
     dependencies: [...created.map(({ secret }) => secret), ...servers],
     sharedSecrets: created.map(({ copy }) => copy),

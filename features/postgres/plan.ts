@@ -153,11 +153,11 @@ const podsOf = ({ name, memoryMiB }: Cluster, { backup }: Postgres): PlannedPods
   },
 });
 
-const archiveServers: PlannedPods = {
+const archiveServers = (clusters: number): PlannedPods => ({
   name: "encryption of PostgreSQL's archive",
   placement: "every",
-  size: archiveServerSize,
-};
+  size: archiveServerSize(clusters),
+});
 
 const dataOf = ({ name, databases, storage }: Cluster, own: Postgres): readonly DataEntry[] =>
   databases.map(({ app }) => ({
@@ -230,7 +230,7 @@ export function planPostgres(
     asks: monitored(monitoringOf(own, core, clusters), enabled),
     operatorPods: [
       ...clusters.map((cluster) => podsOf(cluster, own)),
-      ...(backup ? [archiveServers] : []),
+      ...(backup ? [archiveServers(clusters.length)] : []),
     ],
     fixedSettings: clusters.flatMap((cluster) => fixedSettingsOf(cluster, own)),
     warnings: clusters.flatMap((cluster) => burstWarnings(cluster, own)),

@@ -107,6 +107,28 @@ describe("the rendered objects", () => {
   });
 });
 
+it.each([
+  [8, "128Mi", "64MiB"],
+  [10, "160Mi", "80MiB"],
+])("gives the server memory for the base backups of %i clusters", async (count, limit, ofGo) => {
+  const apps = Array.from({ length: count }, (_, index) => ({
+    name: `wiki${index}`,
+    image: "ghcr.io/me/wiki:1.4.2",
+    site: "home",
+    database: { site: "home" },
+  }));
+  const { requests } = await recordStack({ ...sectionsWith(), apps }, { postgres });
+  const servers = requests.find(
+    ({ kind, properties }) =>
+      kind === "inputs" &&
+      properties["kind"] === "DaemonSet" &&
+      textAt(properties, "metadata", "name") === "archive",
+  );
+  const [server] = objectsAt(servers?.properties, "spec", "template", "spec", "containers");
+  expect(textAt(server, "resources", "limits", "memory")).toBe(limit);
+  expect(objectsAt(server, "env")).toContainEqual({ name: "GOMEMLIMIT", value: ofGo });
+});
+
 it("has the rclone of the image in its drills", () => {
   const module = readFileSync(path.join(root, "tools/go/rclone/go.mod"), "utf8");
   expect(module).toContain(`github.com/rclone/rclone v${tagOf(images.rclone)}\n`);
