@@ -84,6 +84,7 @@ const serverOptions = {
   RCLONE_SERVER_READ_TIMEOUT: "0",
   RCLONE_SERVER_WRITE_TIMEOUT: "0",
   RCLONE_LOG_LEVEL: "ERROR",
+  RCLONE_USER_AGENT: archiveServer.userAgent,
 };
 
 /** It starts without a request to the bucket. */

@@ -20,8 +20,12 @@ export const storeName = "backups";
 /** Has the key of the bucket. */
 export const bucketSecret = { name: "bucket", namespace } as const;
 
-/** The S3 server on each node, through which Barman reaches the bucket. */
-export const archiveServer = { name: "archive", port: 7480 } as const;
+/** The S3 server on each node, through which Barman reaches the bucket. `userAgent` names it in the bucket's logs. */
+export const archiveServer = {
+  name: "archive",
+  port: 7480,
+  userAgent: "rclone/hybrid-archive",
+} as const;
 
 export const archiveHost = `${archiveServer.name}.${namespace}.svc`;
 

@@ -1,6 +1,5 @@
 import { createServer, type IncomingMessage, request, type ServerResponse } from "node:http";
-import { images } from "../../../../catalog/images";
-import { tagOf } from "../../../../config/base/versions";
+import { archiveServer } from "../../../../features/postgres/backups";
 
 const errorCodes = {
   403: "AccessDenied",
@@ -19,9 +18,9 @@ export type Answer = (typeof answers)[number] | 503 | "silence";
 /** Chooses the answer to a request, such as `GET /drill/key`. Undefined passes it on. */
 export type Fault = (line: string, userAgent: string) => Answer | undefined;
 
-/** Whether a request is Barman's, or that of its archive server. The command's rclone has another version. */
+/** Whether a request is Barman's, or that of its archive server, and not that of a command. */
 export const isOfBarman = (userAgent: string): boolean =>
-  userAgent.includes("Boto") || userAgent.includes(`rclone/v${tagOf(images.rclone)}`);
+  userAgent.includes("Boto") || userAgent === archiveServer.userAgent;
 
 /** Fails Barman's reads of the WAL in a folder, from its download of one segment on. @param download 1 for the first */
 export function replayFault(folder: string, download: number, answer: Answer): Fault {
