@@ -4,7 +4,7 @@ import { run } from "../../../../drills/grounds/daemons/command";
 import type { Context } from "../../../../drills/grounds/realNode/pods/podDrill";
 import { nodesDirectory } from "../../../../drills/grounds/realNode/node";
 import { storageClass } from "../../../../drills/grounds/realNode/volumes";
-import { namespace } from "../../databases";
+import { namespace, recoveryName } from "../../databases";
 import { reserveFile } from "../../reserve";
 
 /** By cluster: the file system of Talos's user volumes, and that of Proxmox volumes. */
@@ -16,13 +16,16 @@ const formats = {
 export type ClusterName = keyof typeof formats;
 export const clusters = Object.keys(formats) as readonly ClusterName[];
 
-const mebibyte = 2 ** 20;
-const onNode = (cluster: ClusterName): string => `/var/mnt/${cluster}`;
+/** The first restore of the shared cluster replays more WAL than Barman has memory, and a volume without a disk counts as memory. */
+const disks = { ...formats, [recoveryName({ name: "postgres" })]: formats.postgres };
 
-const pathOf = ({ stage }: Context, cluster: ClusterName, file = ""): string =>
+const mebibyte = 2 ** 20;
+const onNode = (cluster: string): string => `/var/mnt/${cluster}`;
+
+const pathOf = ({ stage }: Context, cluster: string, file = ""): string =>
   path.join(stage.nodes[0].directory, onNode(cluster), file);
 
-const volumeOf = (cluster: ClusterName) => ({
+const volumeOf = (cluster: string) => ({
   apiVersion: "v1",
   kind: "PersistentVolume",
   metadata: { name: cluster },
@@ -47,12 +50,11 @@ export async function addDisks(context: Context): Promise<void> {
   const [node] = context.stage.nodes;
   // A node sees only the mounts that it boots with.
   await node.kill();
-  for (const cluster of clusters) {
+  for (const [cluster, [mkfs, ...flags]] of Object.entries(disks)) {
     const [file, directory] = [
       path.join(nodesDirectory, `${cluster}.img`),
       pathOf(context, cluster),
     ];
-    const [mkfs, ...flags] = formats[cluster];
     // Blocks that a pod allocates would count as its memory.
     await run("fallocate", ["-l", "1536M", file]);
     await run(mkfs, [...flags, file]);
@@ -62,7 +64,7 @@ export async function addDisks(context: Context): Promise<void> {
     chownSync(directory, node.rootId, node.rootId);
   }
   await node.start();
-  await context.stage.apply(clusters.map(volumeOf));
+  await context.stage.apply(Object.keys(disks).map(volumeOf));
 }
 
 export function freeMiB(context: Context, cluster: ClusterName): number {
