@@ -35,9 +35,12 @@ async function deployPlainly(family: Family): Promise<void> {
     const segment = (
       await family.sql("tasks", "RESET ROLE; SELECT pg_walfile_name(pg_current_wal_lsn())")
     ).trim();
-    context.check("the archive has the last row", await filesIn(stack, segment), []);
+    // The label of a base backup also begins with the name of a segment.
+    const archived = async (): Promise<readonly string[]> =>
+      (await filesIn(stack, `${segment}.gz`)).map((key) => path.basename(key));
+    context.check("the archive has the last row", await archived(), []);
     await deploy(["hybrid:apps", 0, "image"], "ghcr.io/me/tasks:2.0.0", "hybrid app restore tasks");
-    context.check("the archive has the last row", (await filesIn(stack, segment)).length, 1);
+    context.check("the archive has the last row", await archived(), [`${segment}.gz.bin`]);
   });
   await context.step("a new folder", async () => {
     await deploy(["hybrid:backup", "prefix"], "moved", "taking base backups of PostgreSQL");
