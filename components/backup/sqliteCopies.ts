@@ -28,7 +28,7 @@ export const copyMount = { name: "consistent--copies", mountPath: copyDirectory 
 
 export const copyVolume = { name: copyMount.name, emptyDir: {} } as const;
 
-interface Mount {
+export interface Mount {
   readonly name: string;
   readonly mountPath: string;
 }

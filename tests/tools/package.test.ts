@@ -44,8 +44,11 @@ afterEach(() => {
 });
 
 describe("the modules of the package", () => {
-  function compile(cwd: string): { readonly files: readonly string[]; readonly error: string } {
-    const script = '[...require("./tools/package/modules.js").compileModules().keys()].join(" ")';
+  function compile(
+    cwd: string,
+    call = 'require("./tools/package/modules.js").compileModules()',
+  ): { readonly files: readonly string[]; readonly error: string } {
+    const script = `[...${call}.keys()].join(" ")`;
     const { stdout, stderr } = spawnSync(process.execPath, ["-p", script], {
       cwd,
       encoding: "utf8",
@@ -69,6 +72,16 @@ describe("the modules of the package", () => {
     const scripts = ["components/vault/initialize.sh", "features/login/authentik/apply.py"];
     expect(files).toEqual(expect.arrayContaining(scripts.map((name) => `lib/${name}`)));
   });
+
+  // The check of types accepts an exported value whose type has no name. Its declaration fails, and with it each installation.
+  it("have type declarations", () => {
+    const { files, error } = compile(
+      root,
+      'require("./tools/package/declarations.js").declarations()',
+    );
+    expect(error).toBe("");
+    expect(files).toContain("lib/api.d.ts");
+  }, 300_000);
 
   it.each([
     [

@@ -11,42 +11,10 @@ function isInstallationOfClone({ npm_command: command, npm_config_local_prefix: 
   return ["install", "ci"].includes(command) && prefix === path.join(__dirname, "..", "..");
 }
 
-/** The type declarations of the public modules, by path in the package. `make check` checks the types. */
-function declarations({ publicModules, relativeName, root, talosSdk }) {
-  const ts = require("typescript");
-  const { compilerOptions } = require("../../tsconfig.json");
-  const sdk = path.join(talosSdk, "index.ts");
-  const { options } = ts.convertCompilerOptionsFromJson(
-    {
-      ...compilerOptions,
-      types: ["node"],
-      paths: { "@pulumiverse/talos": [path.join(root, sdk)] },
-      noEmit: false,
-      noCheck: true,
-      declaration: true,
-      emitDeclarationOnly: true,
-      rootDir: ".",
-      outDir: "lib",
-    },
-    root,
-  );
-  const files = new Map();
-  const sources = publicModules().map((file) => path.join(root, file));
-  const { diagnostics } = ts
-    .createProgram(sources, options)
-    .emit(undefined, (name, text, _mark, _onError, [source]) => {
-      const own = relativeName(sdk, path.relative(root, source.fileName));
-      files.set(path.relative(root, name), text.replaceAll('"@pulumiverse/talos"', `"${own}"`));
-    });
-  if (diagnostics.length > 0) {
-    throw new Error(ts.formatDiagnostics(diagnostics, ts.createCompilerHost(options)));
-  }
-  return files;
-}
-
 function build() {
   const modules = require("./modules.js");
-  const files = [...modules.compileModules(), ...declarations(modules)];
+  const { declarations } = require("./declarations.js");
+  const files = [...modules.compileModules(), ...declarations()];
   rmSync(path.join(modules.root, "lib"), { recursive: true, force: true });
   for (const [name, text] of files) {
     const file = path.join(modules.root, name);
