@@ -52,7 +52,7 @@ export async function takeFirstBaseBackups(context: UpContext, plan: Changes): P
   }).catch((error: unknown) => (interruption.aborted ? "interrupted" : messageOf(error)));
   if (cause === undefined) return true;
   progress.say(
-    `${context.isPlain ? "warning: " : "\n"}PostgreSQL has no base backup in its new bucket (${cause}), so nothing can be restored from there. Fix: hybrid postgres backup --stack ${stack}`,
+    `${context.isPlain ? "warning: " : "\n"}PostgreSQL has taken no base backup since its archive has changed (${cause}). Without one, a new bucket or folder restores nothing. Fix: hybrid postgres backup --stack ${stack}`,
   );
   return false;
 }
