@@ -143,7 +143,11 @@ const byHybrid: Way = {
     const skipped = (adopted ? appsIn(adopted) : []).map(({ name }) => `--skip-backup=${name}`);
     const end = await owner.hybrid(["up", "--yes", ...skipped]);
     context.measure("its output", `\n${end.output}`);
-    requireEnd(context, end, 0, "Plan guard: accepted", `${stack}: deployed`, ": healthy");
+    // Nor can they take the first base backup of an encrypted archive. The drill `archive-update` has real PostgreSQL.
+    const hasArchive = adopted?.features?.some(({ key }) => key === "postgres") ?? false;
+    const texts = ["Plan guard: accepted", `${stack}: deployed`, ": healthy"];
+    if (hasArchive) requireEnd(context, end, 1, ...texts, "PostgreSQL has taken no base backup");
+    else requireEnd(context, end, 0, ...texts);
     context.check("state backups", stateBackups().length, 1);
   },
 };
