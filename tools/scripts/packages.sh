@@ -27,6 +27,7 @@ if [[ $group == official ]]; then
   need slirp4netns slirp4netns
 else
   need age age age-keygen
+  need busybox busybox
   need bzip2 bzip2
   need curl curl
   need jq jq
@@ -56,7 +57,6 @@ if [[ $group == lab || $group == clusters ]]; then
   need caddy caddy
   need libnginx-mod-http-js /usr/lib/nginx/modules/ngx_http_js_module.so
   need python3-pip pip3
-  need busybox busybox
   need docker-registry docker-registry
   need containerd containerd ctr
   need prometheus promtool
