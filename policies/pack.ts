@@ -15,7 +15,6 @@ import { withoutDefaults } from "./engine/programShape";
 import { readPropertiesOnce } from "./engine/readOnce";
 import { letRepairsGoOn } from "./engine/repairs";
 import { watchRuleLevels } from "./engine/ruleLevels";
-import { skipRemediation } from "./engine/skipRemediation";
 import {
   declaredFeatures,
   initialSettings,
@@ -77,7 +76,6 @@ export function servePack(features: Features, directory?: string): void {
   readPropertiesOnce();
   watchRuleLevels(policies);
   letRepairsGoOn();
-  skipRemediation(policies);
   new PolicyPack(
     "hybrid-cluster",
     {

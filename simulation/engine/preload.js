@@ -5,7 +5,6 @@
  */
 const { existsSync, readFileSync } = require("node:fs");
 const Module = require("node:module");
-const { speedUpStruct } = require("../../tools/loader/quickStruct.js");
 const { isTestedSdk } = require("../../tools/loader/testedSdk.js");
 
 const runners = "/@pulumi/pulumi/cmd/";
@@ -38,7 +37,5 @@ function shortenRunner() {
   };
 }
 
-const isShortened = process.argv[1]?.includes(runners) && isTestedSdk();
-if (isShortened) shortenRunner();
+if (process.argv[1]?.includes(runners) && isTestedSdk()) shortenRunner();
 require("../../tools/loader/compileCache.js");
-if (isShortened) speedUpStruct(require("google-protobuf/google/protobuf/struct_pb").Struct);

@@ -1,8 +1,6 @@
 import { promisify } from "node:util";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { ResourceProviderService } from "@pulumi/pulumi/proto/provider_grpc_pb";
-import { Struct } from "google-protobuf/google/protobuf/struct_pb";
-import { speedUpStruct } from "../../tools/loader/quickStruct.js";
 import { Store } from "../store";
 import { Inventory } from "./inventory";
 import type { Providers } from "./providers";
@@ -10,8 +8,6 @@ import { providerService } from "./service";
 
 /** Machine configurations and charts can exceed gRPC's default of 4 MiB. */
 const maxMessageBytes = 400 * 1024 * 1024;
-
-speedUpStruct(Struct);
 
 function exitWithEngine(): void {
   const engine = process.ppid;

@@ -13,12 +13,6 @@ jest.mock("@pulumi/pulumi/runtime/stackTrace", () => ({
   getStackTrace: () => [],
 }));
 
-jest.mock("google-protobuf/google/protobuf/struct_pb", () => {
-  const actual = jest.requireActual("google-protobuf/google/protobuf/struct_pb");
-  require("../../tools/loader/quickStruct.js").speedUpStruct(actual.Struct);
-  return actual;
-});
-
 // No test serializes functions. These modules would load the TypeScript compiler and npm for each test file.
 jest.mock("@pulumi/pulumi/runtime/closure/serializeClosure", () => ({}));
 jest.mock("@pulumi/pulumi/runtime/closure/codePaths", () => ({}));

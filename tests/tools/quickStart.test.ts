@@ -53,12 +53,10 @@ test.each([
     };
     const shortcuts = ["./simulation/engine/preload.js", "./tools/loader/typescript.js"].map(changesRequire);
 
-    const { remediate, configureStack } = require("@pulumi/pulumi/proto/analyzer_grpc_pb").AnalyzerService;
-    const decode = remediate.requestDeserialize;
+    const { configureStack } = require("@pulumi/pulumi/proto/analyzer_grpc_pb").AnalyzerService;
     let settings;
     require("@pulumi/policy/server").serve = (...all) => (settings = all.at(-1));
     require("./policies/start.js");
-    shortcuts.push(remediate.requestDeserialize !== decode);
 
     const request = new configureStack.requestType();
     request.getConfigMap().set("hybrid:vault", '{ "refresh": { "apiKeySeconds": 300 } }');
@@ -68,7 +66,7 @@ test.each([
     const sent = require("google-protobuf/google/protobuf/struct_pb").Struct.fromJavaScript({ set: 1, unset: null });
     const properties = require("@pulumi/policy/deserialize").deserializeProperties(sent, false);
     console.log(JSON.stringify([shortcuts, apiKeySeconds, properties]));`;
-  expect(JSON.parse(output(script))).toEqual([[isOn, isOn, isOn], 300, { set: 1 }]);
+  expect(JSON.parse(output(script))).toEqual([[isOn, isOn], 300, { set: 1 }]);
 });
 
 test("an owner gets the tested version of @pulumi/policy, which the pack always patches", () => {
