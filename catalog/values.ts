@@ -1,23 +1,7 @@
+import { isPlainObject, mergeValues } from "../config/base/values";
 import type { Chart, ChartValues, ContainerSize } from "./chart";
 
 export type { ChartValues };
-
-/** Whether a value is a plain object, not a Pulumi Output or another class instance. */
-export const isMap = (value: unknown): value is ChartValues =>
-  typeof value === "object" &&
-  value !== null &&
-  [Object.prototype, null].includes(Object.getPrototypeOf(value) as object | null);
-
-/** Merges values as Helm does: maps are merged, other values replaced, and null removes a key. */
-export function mergeValues(base: ChartValues, over: ChartValues): ChartValues {
-  const merged = new Map(Object.entries(base));
-  for (const [key, value] of Object.entries(over)) {
-    const present = merged.get(key);
-    if (value === null) merged.delete(key);
-    else merged.set(key, isMap(value) ? mergeValues(isMap(present) ? present : {}, value) : value);
-  }
-  return Object.fromEntries(merged);
-}
 
 /** The field `resources` of a container. */
 export interface ContainerResources {
@@ -59,7 +43,7 @@ export const singleReplicaValues = ({ workloads }: Chart): ChartValues =>
 /** Helm removes a default whose value is null. `mergeValues` keeps a null only in its base. */
 function withNull(values: unknown, [key, ...rest]: readonly string[]): unknown {
   if (key === undefined) return null;
-  const map = isMap(values) ? values : {};
+  const map = isPlainObject(values) ? values : {};
   return { ...map, [key]: withNull(map[key], rest) };
 }
 

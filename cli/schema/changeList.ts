@@ -1,5 +1,4 @@
 import type { ChangeRule } from "../../config/sections/changeRules";
-import { groupBy } from "../base/groupBy";
 import { withLinks } from "./markdownTable";
 
 const ruleNames: Readonly<Record<ChangeRule["kind"], string>> = {
@@ -40,7 +39,7 @@ function shortest(path: string, texts: ReadonlyMap<string, string>): string {
  */
 export function changeList(texts: ReadonlyMap<string, string>): readonly string[] {
   const stated = [...texts].filter(([, text]) => text !== "");
-  const items = [...groupBy(stated, ([, text]) => text)].map(([text, group]) => {
+  const items = [...Map.groupBy(stated, ([, text]) => text)].map(([text, group]) => {
     const keys = new Set(group.map(([path]) => `\`${shortest(path, texts)}\``));
     return `- ${[...keys].join(", ")}: ${text}`;
   });

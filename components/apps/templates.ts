@@ -1,5 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import { images } from "../../catalog/images";
+import { shellQuote } from "../../config/base/shell";
 import { templatesName, fileKey } from "../../config/model/apps/names";
 import type { App } from "../../config/model/apps/apps";
 import {
@@ -15,8 +16,6 @@ import { filledVolume, podVolume } from "./mounts";
 
 export const templateScriptKey = "fill.sh";
 const scriptVolume = podVolume(templatesName);
-
-const quoted = (text: string): string => `'${text.replaceAll("'", String.raw`'\''`)}'`;
 
 /** Prints its argument as the inside of a JSON string. The final dot keeps line ends at the end of the value. */
 const jsonFunction = String.raw`json() {
@@ -38,7 +37,7 @@ const jsonFunction = String.raw`json() {
 /** `printf` is part of the shell, so no secret becomes the argument of a process. */
 const print = (part: TemplatePart): string =>
   typeof part === "string"
-    ? `printf %s ${quoted(part)}`
+    ? `printf %s ${shellQuote(part)}`
     : `${part.isJson ? "json" : "printf %s"} "$${part.name}"`;
 
 const partsByPath = (app: App) =>
@@ -49,7 +48,7 @@ const partsByPath = (app: App) =>
 /** The script that writes all templates into the current directory; undefined without templates. */
 export function templateScript(app: App): string | undefined {
   const files = partsByPath(app).map(([path, parts]) =>
-    ["{", ":", ...parts.map(print), `} >${quoted(fileKey(path))}`].join("\n"),
+    ["{", ":", ...parts.map(print), `} >${shellQuote(fileKey(path))}`].join("\n"),
   );
   return files.length === 0 ? undefined : ["set -eu", jsonFunction, ...files, ""].join("\n");
 }

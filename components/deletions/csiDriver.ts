@@ -1,14 +1,15 @@
 // @lazyImports
+import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 import { charts } from "../../catalog";
-import { mergeValues } from "../../catalog/values";
-import { deepEqual, type Json, type JsonObject, objectAt, textAt } from "../../config/base/json";
+import { type Json, type JsonObject, objectAt, textAt } from "../../config/base/json";
 import { messageOf } from "../../config/base/messageOf";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { mayConnectTo } from "../../config/base/pulumi/simulatedRun";
 import { deployedResources } from "../../config/base/pulumi/stackState";
 import { typeOfUrn, typesOfUrn, urnOfProvider } from "../../config/base/pulumi/urn";
 import { isRepair } from "../../config/base/pulumi/repairRun";
+import { mergeValues } from "../../config/base/values";
 import { ConfigError, formatProblem } from "../../config/problems/configError";
 import { editFix, type Fix, settingFix, textFix } from "../../config/problems/fix";
 import type { Problem } from "../../config/problems/problem";
@@ -61,7 +62,7 @@ const placementIn = (values: Json): JsonObject =>
 function changeOf({ vault, helmValues }: Settings, deployed: Json): DriverChange | undefined {
   if (vault.csi !== true) return switchedOff();
   const placement = placementIn(mergeValues({}, helmValues[chart.name] ?? {}) as Json);
-  if (deepEqual(placement, placementIn(deployed))) return undefined;
+  if (isDeepStrictEqual(placement, placementIn(deployed))) return undefined;
   return {
     path: `helmValues.${chart.name}.linux`,
     got: "another placement of the driver",

@@ -1,6 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type ChartValues, mergeValues } from "../../catalog/values";
+import type { ChartValues } from "../../catalog/values";
+import { mergeValues } from "../../config/base/values";
 import { featureType, keptText } from "../../config/deployed/state/features";
 import type {
   PlannedFeature,

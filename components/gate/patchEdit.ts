@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { type Json, type JsonObject } from "../../config/base/json";
 import { reportFact } from "../../config/base/pulumi/runFacts";
+import { isRecord } from "../../config/base/values";
 import { patchesOf } from "../../config/deployed/state/nodes";
 import { changesAtBoot } from "../../config/model/nodes/bootSettings";
 import { needsReboot } from "./restarts";
@@ -13,7 +14,7 @@ const textsOf = (patches: readonly unknown[]): ReadonlySet<string> =>
       .filter((patch) => !isHeldVersionPatch(patch))
       .map((patch) =>
         JSON.stringify(patch, (key, value: unknown) => {
-          if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
+          if (!isRecord(value)) return value;
           const entries = Object.entries(value).filter(
             ([name]) => key !== "install" || name !== "image",
           );

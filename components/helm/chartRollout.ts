@@ -1,8 +1,8 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import type { ChartWorkload, InstalledChart } from "../../catalog/chart";
-import { type ChartValues, mergeValues, releaseValues } from "../../catalog/values";
-import { textOrEmpty, toText, valueAt } from "../../config/base/values";
+import { type ChartValues, releaseValues } from "../../catalog/values";
+import { mergeValues, textOrEmpty, toText, valueAt } from "../../config/base/values";
 import {
   fieldManagerKey,
   rollingCounts,

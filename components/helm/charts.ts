@@ -1,8 +1,9 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { type InstalledChart, charts } from "../../catalog";
-import { type ChartValues, mergeValues, releaseValues } from "../../catalog/values";
+import { type ChartValues, releaseValues } from "../../catalog/values";
 import { unjoinedNodes } from "../../config/base/pulumi/restoreRun";
+import { mergeValues } from "../../config/base/values";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
 import { reportHelmOverrides } from "../overrides/report";
 import { upgradeHooks } from "./chartUpgrade";

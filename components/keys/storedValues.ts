@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type JsonObject, objectAt, ownValue, textAt } from "../../config/base/json";
+import { type JsonObject, objectAt, textAt } from "../../config/base/json";
 import type { Secret } from "../../config/base/kubernetes/kinds/builtIn";
+import { ownValue } from "../../config/base/values";
 import type { LastingKey } from "../../config/deployed/changes/changedKeys";
 import { mayConnectTo } from "../../config/base/pulumi/simulatedRun";
 import type { ClusterProvider } from "../kubernetes/clusterProvider";

@@ -1,7 +1,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { isMap } from "../../catalog/values";
 import { fieldManager } from "../../config/base/kubernetes/fieldManager";
+import { isPlainObject } from "../../config/base/values";
 import { mapInput } from "./inputs";
 
 export const fieldManagerKey = "pulumi.com/patchFieldManager";
@@ -67,7 +67,7 @@ function acceptsAnnotations({ type, props, opts }: Registration): boolean {
   // The provider updates it without server-side apply, so a change of the manager would remove its spec.
   if (kind === "CustomResourceDefinition") return false;
   // Kubernetes may have deleted it, and the update would fail.
-  if (kind === "Job" && (!isMap(spec) || spec["ttlSecondsAfterFinished"] !== undefined))
+  if (kind === "Job" && (!isPlainObject(spec) || spec["ttlSecondsAfterFinished"] !== undefined))
     return false;
   return !(opts.replaceOnChanges ?? []).some((path) =>
     /^(\*|metadata(\.annotations|\.\*)?)$/.test(path),

@@ -1,6 +1,7 @@
+import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 import { FixableError } from "../../config/base/fixableError";
-import { deepEqual, type JsonObject, objectsAt, ownValue, valueAt } from "../../config/base/json";
+import { type JsonObject, objectsAt, valueAt } from "../../config/base/json";
 import type { Container, Pod } from "../../config/base/kubernetes/kinds/builtIn";
 import type { PostgresCluster } from "../../config/base/kubernetes/kinds/cloudNativePg";
 import type {
@@ -8,6 +9,7 @@ import type {
   PushSecret,
 } from "../../config/base/kubernetes/kinds/externalSecrets";
 import { parseQuantity } from "../../config/base/quantity";
+import { ownValue } from "../../config/base/values";
 import { fullReason, NotYet, poll, Settling } from "../../config/base/wait";
 import { resourceHook } from "../run/hooks";
 import { ClusterProvider } from "./clusterProvider";
@@ -148,7 +150,7 @@ export function withUpdateWait(
   const hook = resourceHook(
     `${resourceName}-${object.kind}-applied`,
     async ({ oldInputs, newInputs }) => {
-      if (deepEqual(valueAt(oldInputs, "spec"), valueAt(newInputs, "spec"))) return;
+      if (isDeepStrictEqual(valueAt(oldInputs, "spec"), valueAt(newInputs, "spec"))) return;
       await provider.connect((api) => untilApplied(api, object));
     },
   );

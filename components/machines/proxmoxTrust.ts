@@ -3,6 +3,7 @@ import { hasEngine, isInline } from "../../config/base/pulumi/run";
 import { RunError } from "../../config/base/pulumi/runError";
 import { isSimulated } from "../../config/base/pulumi/simulatedRun";
 import { projectDirectory } from "../../config/base/root";
+import { shellQuote } from "../../config/base/shell";
 import {
   insecureVariables,
   providerTrusts,
@@ -33,8 +34,5 @@ export function requireProviderTrust({ ca, insecure }: Settings["sites"]["home"]
   const problem = `SSL_CERT_FILE: expected a file with the root of Proxmox VE, got ${env["SSL_CERT_FILE"] ?? "no value"}. The provider has no other setting for it`;
   // The engine of an inline program can have other variables than this process.
   if (isInline()) void warn(`${problem}. Fix: set it to ${file} in 'envVars' of the workspace`);
-  else
-    throw new RunError(
-      `${problem}. Fix:\n  export SSL_CERT_FILE='${file.replaceAll("'", String.raw`'\''`)}'`,
-    );
+  else throw new RunError(`${problem}. Fix:\n  export SSL_CERT_FILE=${shellQuote(file)}`);
 }

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { type ChartValues, isMap } from "../../catalog/values";
+import type { ChartValues } from "../../catalog/values";
+import { isPlainObject } from "../../config/base/values";
 import { withoutDecrypted } from "../../config/problems/decrypted";
 
 /** A value of the program that an override names. */
@@ -21,7 +22,7 @@ function shown(value: unknown): string {
   if (value instanceof Described) return value.description;
   const printable = (part: unknown): unknown => {
     if (Array.isArray(part)) return part.map(printable);
-    if (isMap(part))
+    if (isPlainObject(part))
       return Object.fromEntries(
         Object.entries(part).map(([key, child]) => [key, printable(child)]),
       );
@@ -63,7 +64,7 @@ export function touchedByValues(
     const [own, path] = [Object.hasOwn(ours, key) ? ours[key] : undefined, [...above, key]];
     // Our null only removes a default of the chart.
     if (own === undefined || own === null) return [];
-    if (isMap(own) && isMap(theirs)) return touchedByValues(own, theirs, path);
+    if (isPlainObject(own) && isPlainObject(theirs)) return touchedByValues(own, theirs, path);
     return { path, ours: own, effect: theirs === null ? removal(own) : replacement(own, theirs) };
   });
 }

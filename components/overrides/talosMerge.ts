@@ -1,6 +1,6 @@
-import { type ChartValues, isMap } from "../../catalog/values";
+import type { ChartValues } from "../../catalog/values";
 import { kubernetesImages } from "../../catalog/images";
-import { valueAt } from "../../config/base/values";
+import { isPlainObject, valueAt } from "../../config/base/values";
 import type { NodeSettings, Settings } from "../../config/sections/settings";
 import { Described, lossOf, removal, replacement, type Touched } from "./compare";
 
@@ -76,7 +76,7 @@ function touchedBelow(ours: unknown, theirs: unknown, path: readonly string[]): 
   // Talos ignores these values of a patch.
   if (ours === undefined || theirs === null || theirs === "" || theirs === 0) return [];
   if (isDeletion(theirs)) return [{ path, ours, effect: removal(ours) }];
-  if (isMap(ours) && isMap(theirs))
+  if (isPlainObject(ours) && isPlainObject(theirs))
     return Object.entries(theirs).flatMap(([key, child]) =>
       touchedBelow(Object.hasOwn(ours, key) ? ours[key] : undefined, child, [...path, key]),
     );
@@ -89,7 +89,7 @@ function touchedBelow(ours: unknown, theirs: unknown, path: readonly string[]): 
 
 function merged(base: unknown, next: unknown): unknown {
   if (Array.isArray(base) && Array.isArray(next)) return [base, next].flat();
-  if (!isMap(base) || !isMap(next)) return next ?? base;
+  if (!isPlainObject(base) || !isPlainObject(next)) return next ?? base;
   const keys = Object.keys({ ...base, ...next });
   return Object.fromEntries(keys.map((key) => [key, merged(base[key], next[key])]));
 }

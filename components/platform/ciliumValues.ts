@@ -1,5 +1,6 @@
 import { charts } from "../../catalog";
-import { type ChartValues, mergeValues } from "../../catalog/values";
+import type { ChartValues } from "../../catalog/values";
+import { mergeValues } from "../../config/base/values";
 import type { MtuChain } from "../../config/model/network/mtuChain";
 import { onSite } from "../../config/base/kubernetes/siteLabel";
 import {

@@ -1,5 +1,5 @@
 import { charts } from "../../catalog";
-import { type ChartValues, mergeValues } from "../../catalog/values";
+import type { ChartValues } from "../../catalog/values";
 import { gatewayApi } from "../../catalog/gatewayApi";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
@@ -9,7 +9,7 @@ import type { Dependencies } from "../run/dependencies";
 import type { MtuChain } from "../../config/model/network/mtuChain";
 import type { ClusterPlacement } from "../../config/model/nodes/placement";
 import type { Settings } from "../../config/sections/settings";
-import { valueAt } from "../../config/base/values";
+import { mergeValues, valueAt } from "../../config/base/values";
 import { awaitRollouts } from "../helm/chartRollout";
 import { installChart } from "../helm/charts";
 import { ciliumValues } from "./ciliumValues";

@@ -1,4 +1,4 @@
-import { ownValue } from "../../config/base/json";
+import { ownValue } from "../../config/base/values";
 import { patchesFor } from "../../config/model/nodes/patches";
 import type { NodeSettings, Settings } from "../../config/sections/settings";
 import type { MtuChain } from "../../config/model/network/mtuChain";

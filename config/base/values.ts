@@ -2,8 +2,17 @@ export function isRecord(value: unknown): value is Readonly<Record<string, unkno
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-const isPlain = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  isRecord(value) && Object.getPrototypeOf(value) === Object.prototype;
+/** False for an instance of a class, such as an Output, an asset or a promise. */
+export function isPlainObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  if (!isRecord(value)) return false;
+  // Each realm has its own `Object.prototype`.
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === null || Object.getPrototypeOf(prototype) === null;
+}
+
+/** Returns an own property. Kubernetes labels can have names such as `constructor`. */
+export const ownValue = <T>(object: Readonly<Record<string, T>>, key: string): T | undefined =>
+  Object.hasOwn(object, key) ? object[key] : undefined;
 
 /**
  * Copies a value without null properties and elements. Official provider plugins return null for properties
@@ -15,8 +24,7 @@ export function withoutNulls(value: unknown): unknown {
     const list: readonly unknown[] = value;
     return list.filter((element) => element !== null).map((element) => withoutNulls(element));
   }
-  // Pulumi assets are class instances.
-  if (!isPlain(value)) return value;
+  if (!isPlainObject(value)) return value;
   return Object.fromEntries(
     Object.entries(value)
       .filter(([, child]) => child !== null)
@@ -29,7 +37,7 @@ export function valueAt(value: unknown, ...path: readonly string[]): unknown {
   let current = value;
   for (const key of path) {
     if (!isRecord(current)) return undefined;
-    current = current[key];
+    current = key in Object.prototype ? ownValue(current, key) : current[key];
   }
   return current;
 }
@@ -40,6 +48,26 @@ export const valueAtPath = (value: unknown, path: readonly PropertyKey[]): unkno
     (parent, key) => (parent as Readonly<Record<PropertyKey, unknown>> | undefined)?.[key],
     value,
   );
+
+/**
+ * Merges values as Helm and a JSON merge patch do: plain objects are merged, other values replaced, and null removes
+ * a key. Only a null of `base` stays.
+ */
+export function mergeValues(
+  base: Readonly<Record<string, unknown>>,
+  over: Readonly<Record<string, unknown>>,
+): Readonly<Record<string, unknown>> {
+  const merged = new Map(Object.entries(base));
+  for (const [key, value] of Object.entries(over)) {
+    if (value === null) merged.delete(key);
+    else merged.set(key, mergeValue(merged.get(key), value));
+  }
+  return Object.fromEntries(merged);
+}
+
+/** Like `mergeValues`, for values of any type. */
+export const mergeValue = (base: unknown, over: unknown): unknown =>
+  isPlainObject(over) ? mergeValues(isPlainObject(base) ? base : {}, over) : over;
 
 /** Functions that read the elements of a list, so that an unknown element hides no other. */
 export function elementReaders(value: unknown): readonly (() => unknown)[] {
@@ -82,8 +110,3 @@ export function lazyRecord(
 /** The whole days between two dates or times of ISO 8601. */
 export const daysBetween = (earlier: string, later: string): number =>
   Math.floor((Date.parse(later.slice(0, 10)) - Date.parse(earlier)) / 86_400_000);
-
-/** False for an Output and a promise. */
-export const isPlainObject = (value: unknown): value is object =>
-  (value as Partial<Record<"constructor", { name: string }>> | null)?.constructor?.name ===
-  "Object";

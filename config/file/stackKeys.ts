@@ -2,13 +2,12 @@ import type { z } from "zod";
 import type { Features } from "../model/features/feature";
 import { type StackSchema, stackSchemaOf } from "../sections/stackSchema";
 import { editFix, secretFix } from "../problems/fix";
-import { ownValue } from "../base/json";
 import { nearest } from "../base/nearest";
 import type { Problem } from "../problems/problem";
 import { settingsSchema } from "../sections/settings";
 import { knownKeys } from "../sections/values/schemaTree";
 import { allSecretKeys, isEncrypted, secretKeys } from "../base/secrets/coreSecrets";
-import { isRecord, valueAt } from "../base/values";
+import { isRecord, ownValue, valueAt } from "../base/values";
 import type { YamlText } from "./yamlText";
 
 type Entries = Readonly<Record<string, unknown>>;

@@ -1,3 +1,4 @@
+import { shellWord } from "../base/shell";
 import { withReferences } from "./references";
 
 /* A fix as a typed value, and its text. `printedFix.ts` adapts it to the file of one stack. */
@@ -38,9 +39,6 @@ export interface Fix {
   readonly fix: string;
 }
 
-export const shellQuote = (text: string): string =>
-  /^[A-Za-z0-9_./:-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
-
 /** `pulumi config set` stores digits as an integer, "true" as a boolean, and other numbers as strings. */
 export function typeOption(value: Value): string {
   if (typeof value === "number") return Number.isInteger(value) ? "" : "--type float ";
@@ -52,10 +50,10 @@ const configCommand = (verb: "set" | "rm", stack: string | undefined): string =>
 
 /** The command that makes a change. Without a stack, it changes the selected one. */
 export function changeCommand({ path, value }: Change, stack?: string): string {
-  const key = shellQuote(`hybrid:${path}`);
+  const key = shellWord(`hybrid:${path}`);
   if (value === undefined) return `${configCommand("rm", stack)} --path ${key}`;
   const options = `${typeOption(value)}${String(value).startsWith("-") ? "-- " : ""}`;
-  return `${configCommand("set", stack)} --path ${options}${key} ${shellQuote(String(value))}`;
+  return `${configCommand("set", stack)} --path ${options}${key} ${shellWord(String(value))}`;
 }
 
 /** The text of a remedy, with commands for its changes. */

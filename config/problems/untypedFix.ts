@@ -2,7 +2,7 @@ import { type Change, typeOption } from "./fix";
 
 /* For the lab, which has only the printed messages of the program. Other code reads `remedy` of a problem. */
 
-const word = String.raw`(?:'[^']*'|\\'|[\w./:-])+`;
+const word = String.raw`(?:'[^']*'|\\'|[\w./:@%+=,-])+`;
 const command = new RegExp(
   String.raw`pulumi config (?:set|rm) --path (?:--type (\w+) )?(?:-- )?(${word})(?: (${word}))?`,
   "g",

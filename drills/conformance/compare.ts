@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { ownValue } from "../../config/base/json";
 import { messageOf } from "../../config/base/messageOf";
+import { ownValue } from "../../config/base/values";
 import { defaultsKey, withDefaults, withoutNulls } from "../../simulation/plugins/defaults";
 import { differences } from "../../simulation/plugins/diff";
 import { officialChanges } from "../../simulation/plugins/officialDiff";

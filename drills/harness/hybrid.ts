@@ -1,8 +1,8 @@
 import type { ChildProcess } from "node:child_process";
 import path from "node:path";
-import { shellWord } from "../../cli/base/terminal/shell";
 import { run, type RunOptions, type RunResult } from "../../config/base/processes";
 import { root } from "../../config/base/root";
+import { shellWord } from "../../config/base/shell";
 import type { Finished } from "../../lab/lab";
 
 /* The one way in which a drill starts `hybrid`. */

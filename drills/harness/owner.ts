@@ -8,10 +8,10 @@ import {
 } from "node:fs";
 import path from "node:path";
 import { type Document, parseDocument } from "yaml";
-import { shellWord } from "../../cli/base/terminal/shell";
 import type { RunResult } from "../../config/base/processes";
 import { stepsTakenVariable } from "../../config/base/pulumi/skippedSteps";
 import { program, root } from "../../config/base/root";
+import { shellWord } from "../../config/base/shell";
 import type { Finished, Lab, LabNetworks } from "../../lab/lab";
 import { fillToolCache } from "../../tests/support/toolCache";
 import { type Conversation, converse, hybridOf, shell } from "./hybrid";

@@ -1,4 +1,3 @@
-import { groupBy } from "../../cli/base/groupBy";
 import { printable } from "../../cli/base/terminal/printable";
 import type { Plan } from "../../cli/deploy/guard/plan";
 import type { UpNotes } from "../../cli/deploy/up/featureNotes";
@@ -35,7 +34,7 @@ function startedBy(plan: Plan): Enforcement | undefined {
 }
 
 const linesOf = (refused: readonly Refused[]): readonly string[] =>
-  [...groupBy(refused, ({ object }) => object)].flatMap(([object, findings]) => [
+  [...Map.groupBy(refused, ({ object }) => object)].flatMap(([object, findings]) => [
     `  ${printable(object)}`,
     ...findings.map(({ by, message }) => `    ${by}: ${printable(withoutExemptionHint(message))}`),
   ]);

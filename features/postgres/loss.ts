@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import type { Backup, Log } from "../../cli/backups/data/holder";
 import { once } from "../../cli/base/once";
 import { namespaceOf } from "../../cli/stack/cluster/objects";
@@ -6,7 +7,7 @@ import { apply, patch } from "../../cli/backups/loss/manifest";
 import type { FeatureLoss, Store } from "../../cli/backups/loss/store";
 import { waitUntilGone } from "../../cli/stack/cluster/waits";
 import { fieldManager } from "../../config/base/kubernetes/fieldManager";
-import { deepEqual, type JsonObject, mergeJson, objectAt } from "../../config/base/json";
+import { type JsonObject, mergeJson, objectAt } from "../../config/base/json";
 import type { PostgresCluster } from "../../config/base/kubernetes/kinds/cloudNativePg";
 import { Archive } from "./archive";
 import { archiverOf, folderOf } from "./backups";
@@ -89,7 +90,7 @@ async function restore(
   const isHeld = found?.spec?.plugins?.[0]?.parameters?.serverName === noFolder;
   // A recovery that has ended has added a timeline to the archive.
   const hasEnded = !isHeld && begun !== undefined && begun.targetTLI !== target["targetTLI"];
-  const isNew = !hasEnded && !deepEqual(begun, target);
+  const isNew = !hasEnded && !isDeepStrictEqual(begun, target);
   if (isNew) {
     await removeCluster(context, cluster);
     await applyRecovery(noFolder);

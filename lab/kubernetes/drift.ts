@@ -1,12 +1,6 @@
-import {
-  isList,
-  isObject,
-  deepEqual,
-  type Json,
-  type JsonObject,
-  objectsAt,
-  ownValue,
-} from "../../config/base/json";
+import { isDeepStrictEqual } from "node:util";
+import { isList, isObject, type Json, type JsonObject, objectsAt } from "../../config/base/json";
+import { ownValue } from "../../config/base/values";
 import type { ApiObject } from "./apiObject";
 
 /** Metadata that changes without a change of what the program requested. */
@@ -67,5 +61,5 @@ export function withInputSpelling(inputs: Json, applied: Json | undefined, live:
       return given === undefined ? item : withInputSpelling(given, below[index], item);
     });
   }
-  return deepEqual(applied, live) ? inputs : live;
+  return isDeepStrictEqual(applied, live) ? inputs : live;
 }

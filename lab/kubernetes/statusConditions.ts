@@ -1,4 +1,5 @@
-import { type JsonObject, deepEqual, numberAt, objectsAt, valueAt } from "../../config/base/json";
+import { isDeepStrictEqual } from "node:util";
+import { type JsonObject, numberAt, objectsAt, valueAt } from "../../config/base/json";
 import type { ApiClient } from "./apiClient";
 import { type ApiObject, referenceTo } from "./apiObject";
 
@@ -23,7 +24,9 @@ export function ownConditions(
   return conditions.map(({ isTrue, ...text }) => {
     const condition = { ...text, status: isTrue ? "True" : "False", ...observed };
     const lastTransitionTime = new Date().toISOString();
-    const same = existing.find((present) => deepEqual({ ...present, ...condition }, present));
+    const same = existing.find((present) =>
+      isDeepStrictEqual({ ...present, ...condition }, present),
+    );
     return same ?? { ...condition, lastTransitionTime };
   });
 }
@@ -35,7 +38,7 @@ export async function writeStatus(
   status: JsonObject,
 ): Promise<void> {
   const isWritten = Object.entries(status).every(([key, value]) =>
-    deepEqual(valueAt(object, "status", key), value),
+    isDeepStrictEqual(valueAt(object, "status", key), value),
   );
   if (!isWritten) await client.patch(referenceTo(object), { status }, "status");
 }

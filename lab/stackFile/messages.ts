@@ -3,7 +3,7 @@ import { changesOf } from "../../config/problems/untypedFix";
 import { ipv4InText } from "./endpoints";
 import type { SourceRecord } from "./source";
 
-const word = String.raw`(?:'[^']*'|\\'|[\w./:-])+`;
+const word = String.raw`(?:'[^']*'|\\'|[\w./:@%+=,-])+`;
 /** A command of `changeCommand`, with the words that join it to the text before it. */
 const configCommand = new RegExp(
   String.raw`( && |\brun )?pulumi config (?:set(?: --stack lab)? --path (?:--type \w+ )?(?:-- )?${word} ${word}|rm(?: --stack lab)? --path ${word})`,

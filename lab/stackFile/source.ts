@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { shellWord } from "../../cli/base/terminal/shell";
+import { shellWord } from "../../config/base/shell";
 import { decryptSettings } from "../../config/file/encryptedSettings";
 import { formatValue } from "../../config/problems/problem";
 import type { Settings } from "../../config/sections/settings";

@@ -1,4 +1,5 @@
 import { Document, visit } from "yaml";
+import { isRecord } from "../../config/base/values";
 import { storedSecretKeys } from "../../config/model/apps/storedSecrets";
 import { withoutDeployment } from "../../config/checks/common/judgeFindings";
 import { dummySetting } from "../../config/file/encryptedSettings";
@@ -24,8 +25,7 @@ interface YamlMap {
   readonly [key: string]: Yaml;
 }
 
-const isMap = (value: Yaml | undefined): value is YamlMap =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
+const isMap = (value: Yaml | undefined): value is YamlMap => isRecord(value);
 
 const dummiesOf = (secrets: readonly SecretSpec[]): Readonly<Record<string, string>> =>
   Object.fromEntries(secrets.map(({ key, dummy = dummySetting }) => [fullKey(key), dummy]));

@@ -4,8 +4,7 @@ import path from "node:path";
 import { type PluginName, pluginNames, plugins as pins } from "../../catalog/plugins";
 import { program } from "../../config/base/root";
 import { replaceFile } from "../../config/base/replaceFile";
-
-const shellQuoted = (word: string): string => `'${word.replaceAll("'", String.raw`'\''`)}'`;
+import { shellQuote } from "../../config/base/shell";
 
 /** The plugins need Node 26, which the project installs for itself. */
 function nodeProgram(): string {
@@ -33,7 +32,7 @@ export function installPlugin(home: string, name: PluginName, command: readonly 
   const file = pluginFile(home, name);
   // This file marks an incomplete installation.
   rmSync(`${path.dirname(file)}.partial`, { force: true });
-  replaceFile(file, `#!/bin/sh\nexec ${command.map(shellQuoted).join(" ")} "$@"\n`, 0o755);
+  replaceFile(file, `#!/bin/sh\nexec ${command.map(shellQuote).join(" ")} "$@"\n`, 0o755);
 }
 
 export interface Installation {

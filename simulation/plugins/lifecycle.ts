@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { randomBytes } from "node:crypto";
+import { valueAt } from "../../config/base/json";
 import { checkRawState } from "./bridge";
 import { withDefaults, withoutNulls } from "./defaults";
 import { type Change, changesBetween } from "./diff";
@@ -20,7 +21,6 @@ import { schemaFailures } from "./checkInputs";
 import {
   type Properties,
   containsUnknown,
-  valueAt,
   markSecrets,
   merged,
   revealAll,
@@ -130,11 +130,11 @@ export class Lifecycle {
     seed: string,
   ): Properties {
     const { autonamed, behavior } = this.modelOf(type);
-    if (autonamed === undefined || (valueAt(news, autonamed) ?? null) !== null) {
+    if (autonamed === undefined || (valueAt(news, ...autonamed) ?? null) !== null) {
       return behavior === undefined ? news : withDefaults(behavior, news);
     }
     const suffix = (seed === "" ? randomBytes(4).toString("hex") : seed).slice(0, 8);
-    const generated = valueAt(olds, autonamed) ?? `${name}-${suffix}`;
+    const generated = valueAt(olds, ...autonamed) ?? `${name}-${suffix}`;
     return behavior === undefined
       ? withValue(news, autonamed, generated)
       : withDefaults(behavior, news, withValue({}, autonamed, generated));

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
+import { ownValue } from "../../config/base/values";
 import { type Change, type Steps, differences } from "./diff";
 import { defaultsKey } from "./defaults";
-import { ownValue } from "../../config/base/json";
 import {
   type PropertyBehavior,
   type ResourceBehavior,

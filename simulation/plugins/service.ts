@@ -3,11 +3,12 @@ import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import type { IResourceProviderServer } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import { PluginInfo } from "@pulumi/pulumi/proto/plugin_pb";
 import * as rpc from "@pulumi/pulumi/proto/provider_pb";
+import { valueAt } from "../../config/base/json";
 import { type Change, changesBetween } from "./diff";
 import type { Inventory } from "./inventory";
 import { type Identified, Lifecycle, type Recorded } from "./lifecycle";
 import { type ProviderModel, VendorError } from "./model";
-import { valueAt, revealAll, withSecretLists } from "./values";
+import { revealAll, withSecretLists } from "./values";
 import { fromStruct, toStruct, notSimulated, unary } from "./wire";
 
 const kinds = {
@@ -132,7 +133,7 @@ export function providerService(
       const keepsItsName =
         behavior?.library !== "framework" &&
         autonamed !== undefined &&
-        valueAt(olds, autonamed) === valueAt(news, autonamed);
+        valueAt(olds, ...autonamed) === valueAt(news, ...autonamed);
       return response.setDeletebeforereplace(response.getReplacesList().length > 0 && keepsItsName);
     }),
     create: unary(async (request: rpc.CreateRequest) => {

@@ -1,5 +1,5 @@
-import { ownValue } from "../../config/base/json";
 import { secretSignature, signatureKey, unknownValue } from "../../config/base/pulumi/engineValues";
+import { isRecord, ownValue } from "../../config/base/values";
 
 /** A property value in the engine's wire format: JSON, with special objects for secrets and outputs. */
 export type Value = null | boolean | number | string | readonly Value[] | Properties;
@@ -20,8 +20,7 @@ const unknownPlaceholders: ReadonlySet<unknown> = new Set([
   "dd056dcd-154b-4c76-9bd3-c8f88648b5ff",
 ]);
 
-export const isProperties = (value: Value | undefined): value is Properties =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
+export const isProperties = (value: Value | undefined): value is Properties => isRecord(value);
 
 const isSecret = (value: Value): boolean =>
   isProperties(value) && value[signatureKey] === secretSignature;
@@ -105,14 +104,6 @@ export function secretTexts(value: Value, isInsideSecret = false): string[] {
   return Object.entries(value)
     .filter(([key]) => key !== signatureKey)
     .flatMap(([, item]) => secretTexts(item, inside));
-}
-
-/** The value at a path, or undefined. */
-export function valueAt(properties: Properties, path: readonly string[]): Value | undefined {
-  const [key = "", ...rest] = path;
-  const value = properties[key];
-  if (rest.length === 0) return value;
-  return isProperties(value) ? valueAt(value, rest) : undefined;
 }
 
 /** A copy with the value at a path. Missing parent objects are created. */

@@ -1,10 +1,9 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import * as pulumi from "@pulumi/pulumi";
 import { type InstalledChart, charts, chartsByName } from "../../catalog";
 import type { ChartWorkload } from "../../catalog/chart";
 import { gatewayApi, gatewayApiVersion } from "../../catalog/gatewayApi";
-import { mergeValues, sizeValues } from "../../catalog/values";
+import { sizeValues } from "../../catalog/values";
 import { root } from "../../config/base/root";
 
 const installed: readonly InstalledChart[] = [
@@ -72,24 +71,5 @@ it("sizeValues returns sizes and replica counts at the paths of the chart", () =
       replicaCount: webhook.replicas.count,
       resources: { limits: { memory: `${ofWebhook.limitMiB}Mi` } },
     },
-  });
-});
-
-describe("mergeValues", () => {
-  it("merges maps, replaces other values and removes null", () => {
-    const base = { map: { kept: 1, replaced: 1, removed: 1 }, list: [1, 2], text: "a" };
-    const over = { map: { replaced: 2, removed: null, added: { deep: 3 } }, list: [3] };
-    expect(mergeValues(base, over)).toEqual({
-      map: { kept: 1, replaced: 2, added: { deep: 3 } },
-      list: [3],
-      text: "a",
-    });
-  });
-
-  it("does not merge Pulumi outputs", () => {
-    const output = pulumi.output("value");
-    expect(mergeValues({ a: { b: 1 } }, { a: { hash: output } })).toEqual({
-      a: { b: 1, hash: output },
-    });
   });
 });

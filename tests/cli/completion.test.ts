@@ -1,12 +1,12 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { shellWord } from "../../cli/base/terminal/shell";
 import { commands } from "../../cli/commandLine/commands";
 import { completionsOf } from "../../cli/commands/completion/candidates";
 import { scripts } from "../../cli/commands/completion/scripts";
 import { run } from "../../config/base/processes";
 import { program } from "../../config/base/root";
+import { shellWord } from "../../config/base/shell";
 import { hangSeconds } from "../support/hang";
 
 const project = mkdtempSync(path.join(tmpdir(), "completion-"));

@@ -1,5 +1,5 @@
 import { program } from "../../config/base/root";
-import { shellWord } from "../../cli/base/terminal/shell";
+import { shellWord } from "../../config/base/shell";
 import { EngineProject, root } from "../support/engine";
 import { recordedText } from "../support/recordedState";
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { shellWord } from "../../cli/base/terminal/shell";
 import { program } from "../../config/base/root";
+import { shellWord } from "../../config/base/shell";
 import { EngineProject, root } from "../support/engine";
 
 it("passes two first previews of a project at once", async () => {

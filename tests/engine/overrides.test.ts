@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { shellWord } from "../../cli/base/terminal/shell";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import type { ExportedState, StateResource } from "../../config/base/pulumi/state";
 import { root } from "../../config/base/root";
-import { mergeValues } from "../../catalog/values";
+import { shellWord } from "../../config/base/shell";
+import { mergeValues } from "../../config/base/values";
 import { EngineProject } from "../support/engine";
 import { recordedText } from "../support/recordedState";
 

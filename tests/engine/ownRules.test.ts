@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { shellWord } from "../../cli/base/terminal/shell";
 import { program, root } from "../../config/base/root";
+import { shellWord } from "../../config/base/shell";
 import { EngineProject } from "../support/engine";
 import { exampleText } from "../support/examples";
 

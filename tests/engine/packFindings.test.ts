@@ -1,12 +1,12 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { shellWord } from "../../cli/base/terminal/shell";
 import { recoveryVariable } from "../../config/base/pulumi/recoveryRun";
 import { upgradeVariable } from "../../config/base/pulumi/repairRun";
 import { replaceVariable } from "../../config/base/pulumi/replaceRun";
 import { restoreVariable } from "../../config/base/pulumi/restoreRun";
 import { factsVariable, parseFacts } from "../../config/base/pulumi/runFacts";
 import { root } from "../../config/base/root";
+import { shellWord } from "../../config/base/shell";
 import { EngineProject } from "../support/engine";
 
 /* A finding of the pack stops a deployment, and never a repair. `lab/tests/deployedContents.test.ts` has charts. */

@@ -1,4 +1,5 @@
 import type { z } from "zod";
+import { isRecord } from "../../config/base/values";
 import {
   type HomeNodeSettings,
   type Settings,
@@ -16,13 +17,9 @@ export type Overrides<T> = T extends readonly unknown[]
     ? { readonly [K in keyof T]?: Overrides<T[K]> | undefined }
     : T;
 
-function isPlainObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 /** Applies `overrides` to `base`: maps are merged, other values replaced, and undefined removes a key. */
 export function merged(base: unknown, overrides: unknown): unknown {
-  if (!isPlainObject(base) || !isPlainObject(overrides)) return overrides;
+  if (!isRecord(base) || !isRecord(overrides)) return overrides;
   const result = { ...base };
   for (const [key, value] of Object.entries(overrides)) {
     if (value === undefined) Reflect.deleteProperty(result, key);

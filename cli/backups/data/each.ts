@@ -1,5 +1,4 @@
 import { messageOf } from "../../../config/base/messageOf";
-import { groupBy } from "../../base/groupBy";
 import type { Progress } from "../../base/terminal/progress";
 import { inParallel } from "../../../config/base/inParallel";
 import type { Holder, Log } from "./holder";
@@ -30,7 +29,7 @@ type Group = readonly [Holder, ...Holder[]];
 function groupsOf(holders: readonly Holder[], isBackup: boolean): readonly Group[] {
   const keyOf = (holder: Holder): Holder | string =>
     isBackup || holder.name === undefined ? (holder.sharedAs ?? holder) : holder;
-  return [...groupBy(holders, keyOf).values()];
+  return [...Map.groupBy(holders, keyOf).values()] as [Holder, ...Holder[]][];
 }
 
 const titlesOf = ([first, ...others]: Group): string =>

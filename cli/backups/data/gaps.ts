@@ -4,7 +4,6 @@ import { inventoryOf, otherDirectories } from "../../../config/model/backups/inv
 import type { DataEntry } from "../../../config/model/backups/dataEntry";
 import type { Settings } from "../../../config/sections/settings";
 import { savedClaimName } from "../../../config/model/storage/sharedVolume";
-import { groupBy } from "../../base/groupBy";
 import type { Holder } from "./holder";
 
 /** Data without a backup. */
@@ -95,7 +94,7 @@ export function gapsOf(settings: Settings, holders: readonly Holder[] | undefine
 
 /** Gaps with the same reason share a line. */
 export function gapLines(gaps: readonly Gap[]): readonly string[] {
-  const lines = [...groupBy(gaps, ({ reason }) => reason)].map(
+  const lines = [...Map.groupBy(gaps, ({ reason }) => reason)].map(
     ([reason, own]) => `  ${own.map(({ name }) => name).join(", ")}: ${reason}`,
   );
   return lines.length === 0 ? [] : ["", "No backup", ...lines];

@@ -23,7 +23,6 @@ import { lastUntil } from "../loss/files";
 import { areLost, claimsOfCluster, clusterOf, isLost, type Loss } from "../loss/loss";
 import type { LostStore, LostPart, Waiting } from "../loss/record";
 import type { Store } from "../loss/store";
-import { groupBy } from "../../base/groupBy";
 import {
   annotationOf,
   findNamed,
@@ -175,7 +174,7 @@ class Planner {
     const present = tags.flatMap((tag) =>
       tag.startsWith(presentTag) ? tag.slice(presentTag.length) : [],
     );
-    const saved = groupBy(all, ({ path }) => path.replace(/.*\//, ""));
+    const saved = Map.groupBy(all, ({ path }) => path.replace(/.*\//, ""));
     for (const name of present) if (!saved.has(name)) this.#lacks({ kind: "bucket", name });
     return [...saved].flatMap(([name, series]) => {
       const isCurrent = ({ backup }: Snapshot): boolean =>

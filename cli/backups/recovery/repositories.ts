@@ -13,7 +13,6 @@ import { bucketFiles } from "../data/bucketFiles";
 import type { Backup } from "../data/holder";
 import type { BucketContext } from "../loss/loss";
 import { backupOfSnapshot, pathOf, tagsOf, withFailedRuns } from "../volumes/snapshots";
-import { groupBy } from "../../base/groupBy";
 import { once } from "../../base/once";
 import { queue } from "../../base/queue";
 
@@ -48,7 +47,7 @@ export async function repositoriesOf(context: BucketContext): Promise<Repositori
   const { appBackups: bucket } = context.settings;
   if (bucket === undefined) return { names: [], snapshots: () => Promise.resolve([]) };
   const filesIn = async (folder: string) =>
-    groupBy(await bucketFiles(context, bucket, "/*/snapshots/*", folder), ({ id }) =>
+    Map.groupBy(await bucketFiles(context, bucket, "/*/snapshots/*", folder), ({ id }) =>
       id.replace(/\/.*/, ""),
     );
   const oldFolder = oldRepositoriesFolder(bucket);

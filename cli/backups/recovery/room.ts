@@ -22,7 +22,6 @@ import {
 } from "../../../config/model/storage/allowanceQuota";
 import type { NamespaceRoom } from "../../../config/model/storage/allowances";
 import { largestAllowance } from "../../../config/sections/hetznerVolumes";
-import { groupBy } from "../../base/groupBy";
 import { NotYet } from "../../base/wait";
 import type { Cluster } from "../../stack/cluster/cluster";
 import {
@@ -198,7 +197,7 @@ export async function makeRoom(
     classes.includes(roomOfClaim(object).storageClass),
   );
   const results: boolean[] = [];
-  const byNamespace = groupBy(atHetzner, ({ object }) => namespaceOf(object));
+  const byNamespace = Map.groupBy(atHetzner, ({ object }) => namespaceOf(object));
   for (const [namespace, own] of byNamespace)
     results.push(await makeRoomIn(context.cluster, namespace, own));
   await awaitLimits(context, [...byNamespace.keys()]);

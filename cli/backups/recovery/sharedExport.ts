@@ -33,7 +33,6 @@ import type { DataContext, Loss, ShareFate } from "../loss/loss";
 import { manifestOf, patch } from "../loss/manifest";
 import type { LostPart, Recovery, SavedExport, Waiting } from "../loss/record";
 import { checksumOf } from "../../base/files/checksum";
-import { groupBy } from "../../base/groupBy";
 import { nameOf, namespaceOf, storageClassOf, volumeNameOf } from "../../stack/cluster/objects";
 import {
   type Destination,
@@ -109,7 +108,7 @@ function matchesOf(found: readonly Found[], former: Layout, target: Settings): r
     .toSorted((a, b) => b.part.time.localeCompare(a.part.time));
   const isCurrent = (backup: Found): boolean => !backup.isFormer || hasClaim(backup, target);
   const newest = [
-    ...groupBy(
+    ...Map.groupBy(
       all,
       (backup) => `${isCurrent(backup)} ${backup.from ?? backup.part.name ?? ""}`,
     ).values(),

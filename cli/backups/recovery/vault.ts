@@ -7,6 +7,7 @@ import { initializationCommand } from "../../../components/vault/initializationS
 import { accounts, vaultClientLabel, vaultNamespace } from "../../../components/vault/names";
 import { snapshotSpec } from "../../../components/vault/snapshots";
 import { FixableError } from "../../../config/base/fixableError";
+import { shellWord } from "../../../config/base/shell";
 import type { BucketSettings } from "../../../config/sections/bucket";
 import type { CronJob, Job, Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import { placementOf } from "../../../config/model/nodes/placement";
@@ -17,7 +18,6 @@ import type { Backup, Log } from "../data/holder";
 import { timedFiles } from "../loss/files";
 import type { DataContext } from "../loss/loss";
 import type { Store } from "../loss/store";
-import { shellWord } from "../../base/terminal/shell";
 import { Application } from "../../stack/cluster/application";
 import { podOfCronJob } from "../../stack/cluster/cronJob";
 import { runStep } from "../../stack/cluster/job";

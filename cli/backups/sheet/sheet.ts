@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { nearestKey } from "../../../config/base/nearest";
+import { shellWord } from "../../../config/base/shell";
 import { UsageError } from "../../base/command/exitCodes";
-import { shellWord } from "../../base/terminal/shell";
 import type { BucketClient } from "../../stack/bucket/bucket";
 import { keysFolder } from "../../stack/passphrase";
 import { allowGitOption } from "../../stack/project/npmrc";

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
+import { shellWord } from "../../../config/base/shell";
 import { decodeText } from "../../../config/file/yamlText";
 import { replaceFile } from "../../../config/base/replaceFile";
 import { createFile } from "../../base/files/newFile";
-import { shellWord } from "../../base/terminal/shell";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { StackContext } from "../../stack/context";
 import { createKeysFolder, privateMode } from "../../stack/keysFolder";

@@ -1,7 +1,7 @@
 import { textAt, tryParseJson } from "../../../config/base/json";
+import { shellWord } from "../../../config/base/shell";
 import { isRecord, valueAt } from "../../../config/base/values";
 import { isOlder } from "../../../config/base/versions";
-import { shellWord } from "../../base/terminal/shell";
 import { BackupError } from "../../stack/bucket/backupError";
 import { allowGitOption } from "../../stack/project/npmrc";
 import { authenticates, type OwnerKeys } from "./authentication";

@@ -1,4 +1,4 @@
-import { shellWord } from "../../base/terminal/shell";
+import { shellWord } from "../../../config/base/shell";
 import { UnavailableError } from "../../base/unavailableError";
 import { BackupError } from "../../stack/bucket/backupError";
 import {

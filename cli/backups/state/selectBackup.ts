@@ -1,7 +1,7 @@
 import { parseState, pendingOperations } from "../../../config/base/pulumi/state";
+import { shellWord } from "../../../config/base/shell";
 import { isOlder } from "../../../config/base/versions";
 import { checksumOf } from "../../base/files/checksum";
-import { shellWord } from "../../base/terminal/shell";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { Log } from "../data/holder";
 import { type Archive, readArchive } from "./archive";

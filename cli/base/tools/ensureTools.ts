@@ -1,9 +1,9 @@
 import path from "node:path";
 import { isInsideLab, isSimulated } from "../../../config/base/pulumi/simulatedRun";
 import { projectDirectory } from "../../../config/base/root";
+import { shellWord } from "../../../config/base/shell";
 import { newestTalos } from "../../../config/base/versions";
 import { Progress } from "../terminal/progress";
-import { shellWord } from "../terminal/shell";
 import { installEtcdutl, installTalosctl } from "./clusterTools";
 import { install } from "./install";
 import { type ToolName, toolOf } from "./recipes";

@@ -1,10 +1,9 @@
 import { imageNameOf } from "../../../config/model/images/imageName";
 import { releaseOf } from "../../../config/model/images/tags";
 import { marked } from "../../../config/checks/input/markedValues";
-import { ownValue } from "../../../config/base/json";
 import { type LostPlace, lostPlaceIn } from "../../../config/model/backups/dataPlace";
 import { postgresRootOf } from "../../../config/model/images/databaseImages";
-import { isRecord, textOrEmpty, valueAt } from "../../../config/base/values";
+import { isRecord, ownValue, textOrEmpty, valueAt } from "../../../config/base/values";
 import type { Entries } from "./composeFile";
 import type { AppDraft } from "./draft";
 import { argumentsOf, environmentOf } from "./environment";

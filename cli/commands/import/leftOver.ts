@@ -1,5 +1,4 @@
-import { ownValue } from "../../../config/base/json";
-import { isRecord, textOrEmpty, valueAt } from "../../../config/base/values";
+import { isRecord, ownValue, textOrEmpty, valueAt } from "../../../config/base/values";
 import { asMap, type ComposeFile, type Entries } from "./composeFile";
 import { capabilitiesOf, seconds } from "./container";
 import type { AppDraft } from "./draft";

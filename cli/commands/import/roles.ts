@@ -1,7 +1,7 @@
 import { readyMadeEntries } from "../../../catalog/apps/entries";
 import type { ReadyMade } from "../../../catalog/apps/entry";
+import { ownValue } from "../../../config/base/values";
 import { imageNameOf, repositoryOf } from "../../../config/model/images/imageName";
-import { ownValue } from "../../../config/base/json";
 import { databaseImageOf, databasePorts } from "../../../config/model/images/databaseImages";
 import type { Service } from "./service";
 

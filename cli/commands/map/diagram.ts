@@ -3,7 +3,6 @@ import { clusterMtu } from "../../../config/model/network/mtuChain";
 import { sum } from "../../../config/base/sum";
 import { hostOf, isVm, topologyOf, vendorOf } from "../../../config/model/nodes/topology";
 import type { Settings, Site } from "../../../config/sections/settings";
-import { groupBy } from "../../base/groupBy";
 import { plural } from "../../base/terminal/amounts";
 import { type Content, euros, gibibytes, type Markup, markup } from "./html";
 import { icon, type IconName } from "./icons";
@@ -33,7 +32,7 @@ function chips({ workloads }: ClusterMap, node: string, kind: MapWorkload["kind"
   const own = workloads.filter(
     (workload) => workload.kind === kind && podsOn(workload, node).length > 0,
   );
-  return [...groupBy(own, workloadLabel)].map(([label, group]) => {
+  return [...Map.groupBy(own, workloadLabel)].map(([label, group]) => {
     const { length } = group.flatMap((workload) => podsOn(workload, node));
     const count = length > 1 && markup` <small>×${length}</small>`;
     const indices = group.map((workload) => workloads.indexOf(workload)).join(" ");

@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/groupBy";
 import { plural } from "../../base/terminal/amounts";
 import { type Markup, markup } from "./html";
 import { type ClusterMap, workloadLabel, type MapWorkload, dnsServerName } from "./model";
@@ -42,7 +41,7 @@ function affected({ workloads }: ClusterMap, scenario: Scenario): Markup[] {
     );
   return order.flatMap((state) => {
     const ofState = listed.filter((workload) => workload.state === state);
-    return [...groupBy(ofState, ({ reason }) => reason)].map(([reason, own]) => {
+    return [...Map.groupBy(ofState, ({ reason }) => reason)].map(([reason, own]) => {
       const system = own.filter(({ kind }) => kind === "system");
       const folded = system.length > 2 ? system : [];
       const names = [

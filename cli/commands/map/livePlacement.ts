@@ -9,7 +9,6 @@ import { knativeServiceName } from "../../../config/model/apps/scaleToZero";
 import { parseQuantity } from "../../../config/base/quantity";
 import type { Settings } from "../../../config/sections/settings";
 import { sharedStorageClass } from "../../../config/sections/sharedStorage";
-import { groupBy } from "../../base/groupBy";
 import { mayRunOn, mountsVolume, requestOf, selects } from "../../health/pods/podFit";
 import {
   controllerOf,
@@ -106,9 +105,9 @@ export function livePlacement(settings: Settings, cluster: ClusterObjects): Plac
     .filter(isExternal)
     .map(({ name }) => name);
   const running = cluster.pods.filter((pod) => isActive(pod) && !isOfJob(pod));
-  const groups = groupBy(running, (pod) => `${namespaceOf(pod)}/${workloadName(pod)}`);
+  const groups = Map.groupBy(running, (pod) => `${namespaceOf(pod)}/${workloadName(pod)}`);
   const workloads = [...groups].map(([key, pods]): MapWorkload => {
-    const [first] = pods;
+    const [first = {}] = pods;
     const [namespace, name] = [namespaceOf(first), workloadName(first)];
     const common = { isPerNode: isPerNode(first), pods: pods.map((pod) => livePod(pod, cluster)) };
     if (apps.includes(namespace) && name === namespace)

@@ -4,11 +4,11 @@ import { hasEtcdData } from "../../../components/gate/machineState";
 import { FixableError } from "../../../config/base/fixableError";
 import type { VolumeAttachment } from "../../../config/base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../config/base/messageOf";
+import { shellWord } from "../../../config/base/shell";
 import { datastoreOfClass } from "../../../config/model/cluster/claims";
 import type { Site } from "../../../config/sections/settings";
 import { RestoreLease } from "../../backups/loss/lease";
 import { exitCodes } from "../../base/command/exitCodes";
-import { shellWord } from "../../base/terminal/shell";
 import {
   detachDisks,
   forgetAttachment,

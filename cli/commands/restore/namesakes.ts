@@ -15,7 +15,6 @@ import {
 } from "../../../config/model/storage/volumeClasses";
 import type { Change } from "../../../config/problems/fix";
 import type { Settings } from "../../../config/sections/settings";
-import { groupBy } from "../../base/groupBy";
 import {
   nameOf,
   namespaceOf,
@@ -180,10 +179,10 @@ function atProxmox(claim: PersistentVolumeClaim, { home }: Views, settings: Sett
     ({ host, datastore = ofClass }) => hosts.includes(host) && datastore === ofClass,
   );
   // Each host lists the disks of a shared datastore.
-  return [...groupBy(named, handleOfDisk)]
+  return [...Map.groupBy(named, handleOfDisk)]
     .toSorted(([first], [second]) => first.localeCompare(second))
     .map(([volumeHandle, listings]) => {
-      const [{ volid, size, isShared, host }] = listings;
+      const [{ volid, size, isShared, host }] = listings as [(typeof listings)[number]];
       const datastore = volid.slice(0, volid.indexOf(":"));
       const hasVm = listings.some((listing) => hosts.includes(listing.host));
       const volumeAttributes = { storage: datastore, cache: "none", ssd: "true" };

@@ -1,5 +1,5 @@
+import { shellWord } from "../../../config/base/shell";
 import { refuseWithJournal, refuseWithRecord } from "../../backups/loss/unfinished";
-import { shellWord } from "../../base/terminal/shell";
 import { openNodes } from "../../deploy/nodes/context";
 import { Journal } from "../../deploy/nodes/upgradeJournal";
 import type { Invocation } from "../../stack/command";

@@ -8,7 +8,6 @@ import { isRecord } from "../../../config/base/values";
 import { features } from "../../../features";
 import { dueChanges } from "../../../migrations/steps";
 import { dummySetting } from "../../../simulation/engine/dummyStack";
-import { groupBy } from "../../base/groupBy";
 import { maskedSecret, signatureKey } from "../../../config/base/pulumi/engineValues";
 import { partsOfUrn } from "../../stack/state/resources";
 import { actionOf, operations, type Plan, type PlannedResource, type ResourceState } from "./plan";
@@ -164,8 +163,7 @@ function changedInputs(
   return [...new Set(found)].filter((property) => property !== unnamedReason);
 }
 
-function plannedResource(steps: readonly [Step, ...Step[]]): PlannedResource {
-  const [{ urn }] = steps;
+function plannedResource(urn: string, steps: readonly Step[]): PlannedResource {
   const ops = steps.map(({ op }) => op);
   const action = actionOf(ops);
   const [before, after] = [
@@ -219,11 +217,11 @@ export function readPlan(text: string): Plan {
   const { data } = result;
   rejectSecrets(text, data);
   rejectIncomplete(data);
-  const byUrn = groupBy(asMigrated(data.steps), ({ urn }) => urn);
+  const byUrn = Map.groupBy(asMigrated(data.steps), ({ urn }) => urn);
   const [first] = data.steps;
   return {
     stack: first?.urn.split("::")[0]?.replace("urn:pulumi:", "") ?? "",
-    resources: [...byUrn.values()].map(plannedResource),
+    resources: [...byUrn].map(([urn, steps]) => plannedResource(urn, steps)),
     ownCosts: ownCostsOf(policyIn(parseSection(data.config["hybrid:policy"]))),
     warnings: (data.diagnostics ?? [])
       .filter(({ severity }) => severity === "warning")

@@ -1,6 +1,5 @@
 import { majorityOf } from "../../../config/model/nodes/topology";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { groupBy } from "../../base/groupBy";
 import { isFailedCreation } from "../../stack/state/failedCreation";
 import { type ControlPlane, controlPlanes, outagesOf } from "./controlPlanes";
 import { consequencesOf, type EntryChange, entryChanges } from "./entries";
@@ -232,7 +231,7 @@ function membersByCluster(plan: Plan): ReadonlyMap<string, readonly Member[]> {
     controlPlane,
     outages: outagesOf(controlPlane),
   }));
-  return groupBy(members, ({ controlPlane }) => controlPlane.cluster);
+  return Map.groupBy(members, ({ controlPlane }) => controlPlane.cluster);
 }
 
 export const clusterOutages = (plan: Plan): readonly ClusterOutages[] =>

@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { textAt } from "../../../config/base/json";
+import { shellWord } from "../../../config/base/shell";
 import { formatValue } from "../../../config/problems/problem";
 import type { PulumiCli } from "../../../config/base/pulumi/cli";
 import type { PulumiError } from "../../../config/base/pulumi/error";
@@ -8,7 +9,6 @@ import { pulumiHome, userDirectory } from "../../../config/base/pulumi/home";
 import { parseYaml } from "../../../config/file/yamlText";
 import { UsageError } from "../../base/command/exitCodes";
 import { tryReadJson } from "../../base/files/tryRead";
-import { shellWord } from "../../base/terminal/shell";
 import type { StackContext } from "../../stack/context";
 import { InvalidAnswer } from "./answers";
 import type { Interview } from "./interview";

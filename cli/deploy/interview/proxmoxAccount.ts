@@ -1,8 +1,8 @@
 import { isIPv6 } from "node:net";
+import { shellWord } from "../../../config/base/shell";
 import { formatValue } from "../../../config/problems/problem";
 import { refuseSeveral } from "../../base/command/exitCodes";
 import { sendRequest } from "../../base/http/request";
-import { shellWord } from "../../base/terminal/shell";
 import { UnavailableError } from "../../base/unavailableError";
 import { requiredPrivileges } from "../../health/doctor/proxmoxToken";
 import type { Proxmox } from "../../stack/vendors/proxmox";

@@ -5,8 +5,8 @@ import { ApiError } from "../../../components/kubernetes/connection";
 import { isReady } from "../../../components/kubernetes/readiness";
 import type { Node, Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../config/base/messageOf";
+import { shellWord } from "../../../config/base/shell";
 import { deviceDomain } from "../../../config/model/nodes/labels";
-import { shellWord } from "../../base/terminal/shell";
 import { NotYet, type WaitOptions } from "../../base/wait";
 import {
   conditionOf,

@@ -17,7 +17,6 @@ import { textAt } from "../../../config/base/json";
 import { firstUploadText } from "../../../config/model/cluster/firstUpload";
 import { savedClaimName } from "../../../config/model/storage/sharedVolume";
 import { sharesNamespace } from "../../../config/sections/sharedStorage";
-import { groupBy } from "../../base/groupBy";
 import type { PreviewEvents } from "./events";
 
 const width = 96;
@@ -40,7 +39,7 @@ const withSize = (text: string, { sizeGiB }: DataEntry): string =>
 
 /** `volumes of a` and `volumes of b` become `volumes of a`, `b`. The first group has all that stand alone. */
 function groupsOf(entries: readonly DataEntry[]): readonly (readonly string[])[] {
-  const groups = [...groupBy(entries, ({ name }) => /^\w+ of /.exec(name)?.[0] ?? name)];
+  const groups = [...Map.groupBy(entries, ({ name }) => /^\w+ of /.exec(name)?.[0] ?? name)];
   const alone = groups.flatMap(([, some]) => (some.length === 1 ? some : []));
   return [
     alone.map((entry) => withSize(entry.name, entry)),
@@ -122,7 +121,7 @@ export function backupLines(settings: Settings, apps?: readonly string[]): reado
   );
   const isSaved = ({ backup }: DataEntry): boolean => backup.by !== "nothing";
   const byHeading = (entries: readonly DataEntry[]) => [
-    ...groupBy(entries, (entry) => headingOf(entry, settings)),
+    ...Map.groupBy(entries, (entry) => headingOf(entry, settings)),
   ];
   const saved = byHeading(inventory.filter(isSaved)).flatMap(([heading, entries]) => {
     const totalGiB = entries.reduce((sum, { sizeGiB = 0 }) => sum + sizeGiB, 0);

@@ -1,13 +1,7 @@
+import { isDeepStrictEqual } from "node:util";
 import { stringify } from "yaml";
 import { stackSchemaOf } from "../../../config/sections/stackSchema";
-import {
-  deepEqual,
-  isList,
-  isObject,
-  type Json,
-  type JsonObject,
-  textAt,
-} from "../../../config/base/json";
+import { isList, isObject, type Json, type JsonObject, textAt } from "../../../config/base/json";
 import type { DecryptedConfig } from "../../../config/base/pulumi/cli";
 import { readStackFile } from "../../../config/file/stackFile";
 import { parseSection } from "../../../config/file/stackText";
@@ -57,7 +51,7 @@ function newNameOf(
   const name = nameOf(entry);
   if (entriesNamed(name, next).length === 1) return undefined;
   const added = next.filter((candidate) => entriesNamed(nameOf(candidate), former).length === 0);
-  const renamed = added.find((candidate) => deepEqual({ ...candidate, name }, entry));
+  const renamed = added.find((candidate) => isDeepStrictEqual({ ...candidate, name }, entry));
   return renamed && nameOf(renamed);
 }
 
@@ -69,7 +63,7 @@ function changedEntries(
 ): Map<string, Json> {
   const changed = new Map<string, Json>();
   for (const [index, entry] of list.entries()) {
-    if (otherList.some((candidate) => deepEqual(candidate, entry))) continue;
+    if (otherList.some((candidate) => isDeepStrictEqual(candidate, entry))) continue;
     const name = nameOf(entry);
     const hasUniqueName = name !== "" && entriesNamed(name, list).length === 1;
     const ownKey = hasUniqueName ? name : index;
@@ -92,7 +86,7 @@ function partsOf(
 
 /** The innermost keys that differ. */
 function differences(path: readonly string[], before: Value, after: Value): readonly Difference[] {
-  if (deepEqual(before, after)) return [];
+  if (isDeepStrictEqual(before, after)) return [];
   const asWhole = [{ path, before, after }];
   const formerParts = partsOf(before, after, "before");
   const nextParts = partsOf(after, before, "after");

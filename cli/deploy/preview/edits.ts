@@ -11,7 +11,6 @@ import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import type { Settings } from "../../../config/sections/settings";
 import { sharedStorageClass } from "../../../config/sections/sharedStorage";
 import { toStrings } from "../../../config/base/values";
-import { groupBy } from "../../base/groupBy";
 import { table } from "../../base/terminal/table";
 import {
   type KeyEdit,
@@ -153,7 +152,7 @@ function changeText(
 const order: readonly Subject["kind"][] = ["app", "node", "part"];
 
 const bySubject = (changes: readonly PreviewedChange[]) =>
-  [...groupBy(changes, ({ subject }) => subject)].toSorted(
+  [...Map.groupBy(changes, ({ subject }) => subject)].toSorted(
     ([first], [second]) =>
       order.indexOf(first.kind) - order.indexOf(second.kind) ||
       first.name.localeCompare(second.name),
@@ -161,7 +160,7 @@ const bySubject = (changes: readonly PreviewedChange[]) =>
 
 /** Keys with the same note share it. */
 const keyLines = (edits: readonly KeyEdit[]): readonly string[] =>
-  [...groupBy(edits, ({ note }) => note)].flatMap(([note, own]) => [
+  [...Map.groupBy(edits, ({ note }) => note)].flatMap(([note, own]) => [
     ...own.map(({ key, text }) => `       ${key && `${key}: `}${text}`),
     ...(note === undefined ? [] : [`         ${note}`]),
   ]);
@@ -176,7 +175,7 @@ export const resourceLines = (changes: readonly PreviewedChange[]): readonly str
 /** One line for each application, node, section or feature that changes, and below it its edited keys. Then the owner's resources. */
 export function editLines(all: PreviewEvents, settings?: Settings): readonly string[] {
   const edits = typeof all.edits === "object" ? all.edits : [];
-  const edited = new Map(groupBy(edits, ({ kind, name }) => `${kind} ${name}`));
+  const edited = Map.groupBy(edits, ({ kind, name }) => `${kind} ${name}`);
   const rows = bySubject(all.changes.filter((change) => !isOwners(change))).map(
     ([subject, own]) => {
       const { name, kind, operation } = subject;
@@ -192,7 +191,7 @@ export function editLines(all: PreviewEvents, settings?: Settings): readonly str
       return { cells: ["~", name, changeText(subject, own, all, isExplained)], keys };
     },
   );
-  for (const keys of edited.values()) rows.push({ cells: ["~", keys[0].name, ""], keys });
+  for (const keys of edited.values()) rows.push({ cells: ["~", keys[0]?.name ?? "", ""], keys });
   const followers = Object.entries({ "network rules": "network rules", resources: "" }).map(
     ([noun, text]) => ({
       noun,
@@ -293,7 +292,7 @@ export function publicLines({
   const names = unique(routedHostnames.filter((name) => newHostnames.includes(name)));
   return [
     ...(names.length > 0 ? [names.map((name) => `https://${name}`).join(", ")] : []),
-    ...[...groupBy(ports, ({ app }) => app)].map(
+    ...[...Map.groupBy(ports, ({ app }) => app)].map(
       ([app, own]) =>
         `${app || "the firewall of the VPS"}: port ${unique(own.map(({ port }) => port)).join(", ")}`,
     ),
@@ -356,7 +355,7 @@ export function riskLines({ changes }: PreviewEvents): readonly string[] {
     isRetained ? "stays in the cluster" : `${operation}d`;
   const lost = changes.filter(({ operation }) => operation === "replace" || operation === "delete");
   return bySubject(lost).flatMap(([subject, own]) =>
-    [...groupBy(own, fateOf)].map(([fate, some]) => {
+    [...Map.groupBy(own, fateOf)].map(([fate, some]) => {
       const names = some.map(({ kind, name, before }) => {
         const written = textAt(before, "metadata", "name") || name;
         return written === subject.name ? kind : `${kind} ${written}`;

@@ -6,7 +6,6 @@ import type { PatchEffect, RunFact } from "../../../config/base/pulumi/runFacts"
 import { nameOfUrn, typeOfUrn } from "../../../config/base/pulumi/urn";
 import { toStrings } from "../../../config/base/values";
 import { dueChanges } from "../../../migrations/steps";
-import { groupBy } from "../../base/groupBy";
 import { ownPack } from "../../stack/state/engineOutput";
 import { type VersionChange, versionChanges } from "./versionChanges";
 
@@ -161,7 +160,7 @@ function subjectsOf(
     const metadata = objectAt(stateOf(step), "inputs", "metadata");
     return appsByName.get(textAt(metadata, "namespace") || textAt(metadata, "name"));
   };
-  const groups = groupBy(
+  const groups = Map.groupBy(
     steps,
     (step) => ownerOf(step) ?? appWithAllowance(step) ?? group(textAt(step, "urn")),
   );

@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/groupBy";
 import { costPolicy, packNote } from "../../stack/state/engineOutput";
 import type { PolicyFinding } from "./events";
 
@@ -26,7 +25,7 @@ function splitAtFix(text: string): { finding: string; fix: string; offer: string
 
 /** Messages with the same fix stand together, and the fix follows the last of them. */
 const withEachFixOnce = (texts: readonly string[]): readonly string[] =>
-  [...groupBy(texts, (text) => splitAtFix(text).fix)].flatMap(([fix, sharing]) => {
+  [...Map.groupBy(texts, (text) => splitAtFix(text).fix)].flatMap(([fix, sharing]) => {
     if (fix === "" || sharing.length === 1) return sharing;
     const parts = sharing.map(splitAtFix);
     return [
@@ -52,8 +51,10 @@ function textOf(finding: PolicyFinding, edit: Edit): string {
 
 /** Findings below the name and the description of their policy. */
 export const findingLines = (findings: readonly PolicyFinding[], edit: Edit): readonly string[] =>
-  [...groupBy(findings, (finding) => headingOf(finding, edit))].flatMap(([heading, ofPolicy]) => {
-    const texts = ofPolicy.map((finding) => textOf(finding, edit));
-    const printed = ofPolicy[0].foreign ? texts : withEachFixOnce(texts);
-    return [heading, ...printed.filter(Boolean).map((text) => text.replaceAll(/^/gm, "  "))];
-  });
+  [...Map.groupBy(findings, (finding) => headingOf(finding, edit))].flatMap(
+    ([heading, ofPolicy]) => {
+      const texts = ofPolicy.map((finding) => textOf(finding, edit));
+      const printed = ofPolicy[0]?.foreign ? texts : withEachFixOnce(texts);
+      return [heading, ...printed.filter(Boolean).map((text) => text.replaceAll(/^/gm, "  "))];
+    },
+  );

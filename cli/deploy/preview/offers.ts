@@ -6,9 +6,9 @@ import {
   type JsonObject,
   mergeJson,
   objectsAt,
-  ownValue,
   textAt,
 } from "../../../config/base/json";
+import { ownValue } from "../../../config/base/values";
 import { type OfferedKey, offeredKeys, splitOffer } from "../../../policies/engine/stackFileLine";
 
 /** Merges two settings, so that the result allows everything that either allows. */

@@ -2,7 +2,6 @@ import { isObject, numberAt, textAt } from "../../../config/base/json";
 import { isServerOrVm, resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { patchesOf } from "../../../config/deployed/state/nodes";
 import { changeNames, changesAtBoot } from "../../../config/model/nodes/bootSettings";
-import { groupBy } from "../../base/groupBy";
 import { isRebootingTalos, needsReboot, restartsBy } from "../../../components/gate/restarts";
 import type { PreviewedChange, PreviewEvents } from "./events";
 
@@ -38,7 +37,7 @@ function outcomeOf(change: PreviewedChange): Outcome | undefined {
 }
 
 const byNode = (changes: readonly PreviewedChange[]) =>
-  [...groupBy(changes, ({ name }) => name)].toSorted(([left], [right]) =>
+  [...Map.groupBy(changes, ({ name }) => name)].toSorted(([left], [right]) =>
     left.localeCompare(right),
   );
 
@@ -79,7 +78,7 @@ export function waitingLines({ changes }: PreviewEvents, stack: string): readonl
     .filter(({ text }) => text !== "");
   if (rows.length === 0) return [];
   return [
-    ...[...groupBy(rows, ({ text }) => text)].map(
+    ...[...Map.groupBy(rows, ({ text }) => text)].map(
       ([text, own]) => `${own.map(({ name }) => name).join(", ")}: ${text}`,
     ),
     `To apply that afterwards, one node at a time: hybrid upgrade --stack ${stack}`,

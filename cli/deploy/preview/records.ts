@@ -14,7 +14,6 @@ import { type ParsedRecord, parseZones, zoneOf } from "../../../config/model/dns
 import { isDecrypted, secretMask } from "../../../config/problems/decrypted";
 import type { Settings } from "../../../config/sections/settings";
 import { wildcardLosses } from "../../../config/model/dns/wildcardLosses";
-import { groupBy } from "../../base/groupBy";
 import { table } from "../../base/terminal/table";
 import { uniqueBy } from "../../base/uniqueBy";
 
@@ -159,7 +158,7 @@ export function managedLines(
     const place = zone ? "on its name servers" : `at ${provider}`;
     return `${type} ${values.join(", ")} (${place}${withRoute.includes(name) ? "" : ", once a route has the name"})`;
   };
-  const groups = groupBy(
+  const groups = Map.groupBy(
     gatewayNames(withRoutes(settings, routed)).filter(isShown).toSorted(),
     headingOf,
   );

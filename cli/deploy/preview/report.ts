@@ -1,16 +1,10 @@
+import { isDeepStrictEqual } from "node:util";
 import { worksWithoutTunnels } from "../../../components/talos/lanRules";
 import type { PlannedFeature } from "../../../config/model/features/plan";
-import {
-  deepEqual,
-  type JsonObject,
-  objectAt,
-  templateText,
-  textAt,
-} from "../../../config/base/json";
+import { type JsonObject, objectAt, templateText, textAt } from "../../../config/base/json";
 import { hasSite } from "../../../config/model/nodes/topology";
 import type { Settings } from "../../../config/sections/settings";
 import { allowancesKey, policyKey, splitOffer } from "../../../policies/engine/stackFileLine";
-import { groupBy } from "../../base/groupBy";
 import { table } from "../../base/terminal/table";
 import { backupLines, firstUploadLines } from "./backups";
 import { accessLines, editLines, lanLines, publicLines, restartLines, riskLines } from "./edits";
@@ -188,7 +182,7 @@ export function previewReport(
   if (changes.length + unchangedCount + findings.length + errors.length === 0) return "";
   const { clusterVersions } = preview;
   const isWhole = isVerbose || unchangedCount === 0;
-  const groups = groupBy(changes, ({ group }) => group);
+  const groups = Map.groupBy(changes, ({ group }) => group);
   const counts = Object.keys(signs).flatMap((operation) => {
     const count = changes.filter((change) => change.operation === operation).length;
     return count === 0 ? [] : [`${count} to ${operation}`];
@@ -199,8 +193,9 @@ export function previewReport(
     !settings?.vault.external;
   const members = [...(hasGalera ? ["Galera"] : []), ...(hasRaft ? ["Vault"] : [])];
   const survival = objectAt(outputs, "survival");
-  const isSame = !isWhole && deepEqual(survival, objectAt(preview.formerOutputs, "survival"));
-  const impact = groupBy(isSame ? [] : Object.keys(survival), (what) =>
+  const isSame =
+    !isWhole && isDeepStrictEqual(survival, objectAt(preview.formerOutputs, "survival"));
+  const impact = Map.groupBy(isSame ? [] : Object.keys(survival), (what) =>
     templateText(survival[what]),
   );
   const canCost = ({ type, kind }: PreviewedChange): boolean =>

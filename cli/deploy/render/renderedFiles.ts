@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
 import { type InstalledChart, charts } from "../../../catalog";
 import { machineVolumes } from "../../../catalog/localPath";
-import { type ChartValues, mergeValues, releaseValues } from "../../../catalog/values";
+import { type ChartValues, releaseValues } from "../../../catalog/values";
 import {
   externalDnsValues,
   mariaDbOperatorValues,
@@ -42,6 +42,7 @@ import {
 import { csiDriverValues } from "../../../components/secrets/csi";
 import { flavors } from "../../../components/vault/flavors";
 import { vaultValues } from "../../../components/vault/values";
+import { mergeValues } from "../../../config/base/values";
 import { hasOtherLocations } from "../../../config/model/nodes/labels";
 import { listenerHostnames } from "../../../config/model/apps/apps";
 import { failureImpactSummary } from "../../../config/model/cluster/failureImpact";

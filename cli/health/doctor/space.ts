@@ -1,7 +1,7 @@
 import { imageGiB, platformGiB, usualImageGiB } from "../../../catalog/apps/imageSizes";
 import type { PersistentVolumeClaim } from "../../../config/base/kubernetes/kinds/builtIn";
+import { ownValue } from "../../../config/base/values";
 import { resolvedAppsOf } from "../../../config/model/apps/resolved";
-import { ownValue } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
 import { datastoreOfClass, homeClaimsOf } from "../../../config/model/cluster/claims";
 import { proxmoxHosts } from "../../../config/model/nodes/proxmoxHosts";
@@ -10,7 +10,6 @@ import { ephemeralMiB, systemDiskGiB } from "../../../config/model/storage/syste
 import { hasVendor, isUntainted, isVm } from "../../../config/model/nodes/topology";
 import { parseQuantity } from "../../../config/base/quantity";
 import type { Settings } from "../../../config/sections/settings";
-import { groupBy } from "../../base/groupBy";
 import { UnavailableError } from "../../base/unavailableError";
 import { uniqueBy } from "../../base/uniqueBy";
 import { phaseOf, qualifiedName, requestedSize } from "../../stack/cluster/objects";
@@ -31,7 +30,7 @@ function disksOf(settings: Settings) {
       id: datastoreOfClass(settings, claim.storageClass) ?? "",
     })),
   ];
-  return [...groupBy(disks, ({ id }) => id)].filter(([id]) => id !== "");
+  return [...Map.groupBy(disks, ({ id }) => id)].filter(([id]) => id !== "");
 }
 
 /** The free space, and the most that the disks of the stack can take already. A thin disk takes only what is written. */
@@ -126,7 +125,10 @@ export function imageFindings(settings: Settings): readonly Finding[] {
     ...app,
     gib: ownValue(imageGiB, entry.use ?? "") ?? usualImageGiB,
   }));
-  const places = [...groupBy(apps, ({ site }) => site), ...groupBy(apps, ({ node = "" }) => node)];
+  const places = [
+    ...Map.groupBy(apps, ({ site }) => site),
+    ...Map.groupBy(apps, ({ node = "" }) => node),
+  ];
   const findings = places.flatMap(([place, own]) => {
     const nodes = settings.nodes.filter(
       (node) => node.name === place || (node.site === place && isUntainted(node)),

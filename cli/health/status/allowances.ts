@@ -10,7 +10,6 @@ import {
   missingRooms,
 } from "../../../config/model/storage/allowances";
 import { hcloudStorageClass } from "../../../config/model/storage/volumeClasses";
-import { groupBy } from "../../base/groupBy";
 import { isAllowanceRefusal, lacksQuota, roomOfClaim } from "../../stack/cluster/hetznerClaims";
 import { createdAt, findNamed, labelOf, nameOf, namespaceOf } from "../../stack/cluster/objects";
 import { recreate, type StatusContext, timeOf, up } from "./context";
@@ -93,9 +92,9 @@ function refusalNotes(context: StatusContext, report: Report): readonly Note[] {
     .flatMap(({ problems }) => problems.filter(isRefused))
     .map(claimNamespaceOf);
   const events = context.cluster.lists.warnings.filter((event) => isOpenRefusal(context, event));
-  return [...groupBy(events, namespaceOf)]
+  return [...Map.groupBy(events, namespaceOf)]
     .filter(([name]) => !reported.includes(name) && !context.cluster.isOfTenant(name))
-    .map(([name, [{ involvedObject, message = "" }]]) => ({
+    .map(([name, [{ involvedObject, message = "" } = {}]]) => ({
       name,
       kind: "allowance",
       text: `${involvedObject?.kind ?? ""} ${involvedObject?.name ?? ""}: ${cause}`,

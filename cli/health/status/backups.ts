@@ -1,6 +1,5 @@
 import { backupNamespace, maintenanceName } from "../../../config/model/backups/server";
 import { retentionJob } from "../../../features/postgres/databases";
-import { groupBy } from "../../base/groupBy";
 import { ageText } from "../../base/terminal/amounts";
 import { nameOf } from "../../stack/cluster/objects";
 import {
@@ -53,7 +52,7 @@ function byRow(
 ): ReadonlyMap<string, readonly BackupVerdict[]> {
   const rows = new Set([...report.platform, ...report.applications].map(({ name }) => name));
   const parts = all.every(({ owner }) => rows.has(owner)) ? [] : platformParts(settings);
-  return groupBy(all, (verdict) => {
+  return Map.groupBy(all, (verdict) => {
     const { owner, progress } = verdict;
     if (rows.has(owner) || cluster.isOfTenant(owner)) return owner;
     if (owner === "etcd") return "kubernetes";
@@ -115,7 +114,7 @@ export function withBackups(
       })),
     };
   };
-  const missing = groupBy(missingRows(context, report, found), ({ source }) => source);
+  const missing = Map.groupBy(missingRows(context, report, found), ({ source }) => source);
   return {
     ...report,
     platform: [...report.platform, ...(missing.get("stack") ?? [])].map(add),

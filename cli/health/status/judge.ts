@@ -2,7 +2,6 @@ import { shareName } from "../../../config/model/storage/machineShares";
 import { machineSharesOf } from "../../../config/model/apps/shares";
 import { resolvedAppsOf } from "../../../config/model/apps/resolved";
 import { coreNamespaces, namespaceOwners } from "../../../config/model/cluster/installedParts";
-import { groupBy } from "../../base/groupBy";
 import { judgeEntry, judgeNamespace } from "./applications";
 import type { StatusContext } from "./context";
 import { judgeFlux } from "./flux";
@@ -24,7 +23,7 @@ export function judge(context: StatusContext): Report {
   const rest = new Set([...workloads].flatMap(([name, own]) => (stated.has(name) ? [] : own)));
   const platform = judgePlatform(context, rest);
 
-  const others = groupBy([...rest], ({ namespace }) => namespace);
+  const others = Map.groupBy([...rest], ({ namespace }) => namespace);
   const reserved = new Set([...stated, ...coreNamespaces, ...namespaceOwners(settings).keys()]);
   const hasJobs = (name: string): boolean =>
     !reserved.has(name) && cluster.in(name, "cronJobs").length > 0;

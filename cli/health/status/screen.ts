@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/groupBy";
 import { ageText, sizeText } from "../../base/terminal/amounts";
 import { table, titledTable } from "../../base/terminal/table";
 import { progressText } from "../../stack/cluster/resticProgress";
@@ -79,8 +78,8 @@ function problemSection(report: Report, title: string, isFailure: boolean): read
     .filter(isOfOwner)
     .flatMap(({ name, problems }) => problems.map((problem) => ({ name, problem })))
     .filter(({ problem }) => (outcomeOf(problem.state) === "failure") === isFailure);
-  const lines = [...groupBy(all, ({ problem }) => problem.next)].flatMap(([next, withNext]) => [
-    ...[...groupBy(withNext, ({ problem }) => problemText(problem))].map(
+  const lines = [...Map.groupBy(all, ({ problem }) => problem.next)].flatMap(([next, withNext]) => [
+    ...[...Map.groupBy(withNext, ({ problem }) => problemText(problem))].map(
       ([text, group]) => `  ${[...new Set(group.map(({ name }) => name))].join(", ")}: ${text}`,
     ),
     `    Next: ${next}`,

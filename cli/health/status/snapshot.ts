@@ -33,7 +33,6 @@ import { backupNamespace } from "../../../config/model/backups/server";
 import { type JsonObject, objectsAt } from "../../../config/base/json";
 import { tenantLabel } from "../../../config/base/kubernetes/tenantLabel";
 import { namespace as databaseNamespace } from "../../../features/postgres/databases";
-import { groupBy } from "../../base/groupBy";
 import { once } from "../../base/once";
 import { databasesPath, findNamed, labelOf, namespaceOf } from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
@@ -148,7 +147,7 @@ export class Snapshot {
   public readonly clocks: Clocks;
   readonly #byNamespace = once((list: ListName) => {
     const objects: readonly KubernetesObject[] = this.lists[list];
-    return groupBy(objects, namespaceOf);
+    return Map.groupBy(objects, namespaceOf);
   });
 
   public constructor(
@@ -164,7 +163,8 @@ export class Snapshot {
   }
 
   public in<List extends ListName>(namespace: string, list: List): readonly Kinds[List][] {
-    return (this.#byNamespace(list).get(namespace) ?? []) as readonly Kinds[List][];
+    const objects: readonly KubernetesObject[] = this.#byNamespace(list).get(namespace) ?? [];
+    return objects as readonly Kinds[List][];
   }
 
   public readonly isOfTenant = (namespace: string): boolean =>

@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/groupBy";
 import { resultLines } from "../checks/report";
 import { type CheckResult, exitCode } from "../checks/runChecks";
 
@@ -18,11 +17,12 @@ const maximumSubjectLength = 40;
 
 /** Joins the results that differ only in their subject, and passed. */
 function merged(results: readonly CheckResult[]): readonly CheckResult[] {
-  const groups = groupBy(results, (result) =>
+  const groups = Map.groupBy(results, (result) =>
     result.outcome === "ok" ? `${result.check} ${result.seen}` : result,
   );
-  return [...groups.values()].map((group) => {
+  return [...groups.values()].flatMap((group) => {
     const [first] = group;
+    if (!first) return [];
     const names = group.map(({ subject }) => subject).join(", ");
     const isLong = group.length > 1 && names.length > maximumSubjectLength;
     return { ...first, subject: isLong ? `${first.subject} and ${group.length - 1} more` : names };

@@ -4,6 +4,7 @@ import type { Call } from "../../../components/kubernetes/connection";
 import { readsSecretsLabel, sandboxLabel } from "../../../components/secrets/serviceSecret";
 import type { JsonObject } from "../../../config/base/json";
 import type { Event, OwnerReference } from "../../../config/base/kubernetes/kinds/builtIn";
+import { shellQuote } from "../../../config/base/shell";
 import { NotYet, WaitTimeoutError } from "../../base/wait";
 import { createdAt, nameOf, newestBy, uidOf } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";
@@ -25,8 +26,6 @@ export interface Outcome {
   /** Both outputs, on one line. */
   readonly output: string;
 }
-
-const quoted = (word: string): string => `'${word.replaceAll("'", String.raw`'\''`)}'`;
 
 /** Prints one line for a command: its index, exit code and output. A new pod or Service may miss the first attempt. */
 const attemptFunction = `set -f
@@ -174,7 +173,7 @@ export class Sandbox {
   ): Promise<readonly Outcome[]> {
     const { cluster, interruption } = this.context;
     const calls = commands.map(
-      (words, index) => `attempt ${index} ${attempts} ${words.map(quoted).join(" ")} &`,
+      (words, index) => `attempt ${index} ${attempts} ${words.map(shellQuote).join(" ")} &`,
     );
     const script = [attemptFunction, ...calls, "wait"].join("\n");
     const args = ["exec", "--namespace", this.name, pod, "--", "sh", "-c", script];

@@ -1,5 +1,4 @@
 import { nameOf } from "../../../components/kubernetes/objectName";
-import { ownValue } from "../../../config/base/json";
 import type {
   Node,
   OwnerReference,
@@ -21,6 +20,7 @@ import {
   tenantBackupClass,
   tenantPriorityClass,
 } from "../../../config/base/kubernetes/tenantLabel";
+import { ownValue } from "../../../config/base/values";
 
 /* The fields that many commands read. A missing text is "", because Kubernetes omits an empty one. */
 

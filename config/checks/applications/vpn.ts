@@ -1,4 +1,4 @@
-import { ownValue } from "../../base/json";
+import { ownValue } from "../../base/values";
 import { publishedPortsOf, servedPorts } from "../../model/apps/ports";
 import type { App } from "../../model/apps/apps";
 import {

@@ -8,7 +8,6 @@ import { stackSchemaOf } from "../../sections/stackSchema";
 import { unlistedFeature } from "../../model/features/unlisted";
 import { editFix, type Fix, placeholder, removalFix, settingFix } from "../../problems/fix";
 import { guessedValue } from "./guessedValue";
-import { ownValue } from "../../base/json";
 import { secretAsKey, secretAsSwitch } from "./misplacedSecrets";
 import { unknownUse } from "./unknownUse";
 import { nearest, nearestKey } from "../../base/nearest";
@@ -16,7 +15,7 @@ import { formatValue, type Problem } from "../../problems/problem";
 import { knownKeys, schemaAt } from "../../sections/values/schemaTree";
 import { holdsAppSecrets } from "../../base/secrets/coreSecrets";
 import { booleans } from "../../sections/values/spellings";
-import { isRecord, valueAt, valueAtPath } from "../../base/values";
+import { isRecord, ownValue, valueAt, valueAtPath } from "../../base/values";
 import { keyName } from "../../problems/wording";
 
 type Issue = z.core.$ZodIssue;

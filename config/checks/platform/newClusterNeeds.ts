@@ -1,7 +1,6 @@
 import { pathFinding } from "../../problems/finding";
 import { charts } from "../../../catalog";
-import { mergeValues } from "../../../catalog/values";
-import { isRecord, textOrEmpty, valueAt } from "../../base/values";
+import { isRecord, mergeValues, textOrEmpty, valueAt } from "../../base/values";
 import { installedParts } from "../../model/cluster/installedParts";
 import { placedPatches } from "../../model/nodes/patches";
 import { removalFix } from "../../problems/fix";

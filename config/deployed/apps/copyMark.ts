@@ -1,8 +1,8 @@
 import { z } from "zod";
 import { FixableError } from "../../base/fixableError";
-import { shellQuote } from "../../problems/fix";
 import { type Json, textAt, tryParseJson } from "../../base/json";
 import { markOfUnmarkedCopy } from "../../../migrations/operations/unmarkedCopy";
+import { shellWord } from "../../base/shell";
 
 /* What `hybrid app copy` records on the workload of an application, from its start until the application runs again. */
 
@@ -40,7 +40,7 @@ export function copyMarkOf(
 export const claimOfCopy = (volume: string): string => volume.replace(/\/.*/s, "");
 
 export const undoCopyCommand = (app: string, volume: string, undo: string): string =>
-  `hybrid app restore ${app} --at ${shellQuote(undo)} --replace --volume ${shellQuote(claimOfCopy(volume))}`;
+  `hybrid app restore ${app} --at ${shellWord(undo)} --replace --volume ${shellWord(claimOfCopy(volume))}`;
 
 /** Why an application is stopped, and the way out. Without a mark of a copy, a restore has stopped it. */
 export function unfinishedJob(app: string, mark?: CopyMark): { cause: string; next: string } {
@@ -48,14 +48,14 @@ export function unfinishedJob(app: string, mark?: CopyMark): { cause: string; ne
   const damaged = `${cause}, so its files may be incomplete`;
   if (mark === undefined) return { cause: damaged, next: `hybrid app restore ${app}` };
   const { incomplete, undo, stack } = mark;
-  const ofStack = stack === undefined ? "" : ` --stack ${shellQuote(stack)}`;
+  const ofStack = stack === undefined ? "" : ` --stack ${shellWord(stack)}`;
   if (incomplete === undefined)
     return {
       cause: `${cause}, and has changed no file`,
       next: `hybrid app restart ${app}${ofStack}`,
     };
   const again = incomplete
-    ? `hybrid app copy ${app} <source> --volume ${shellQuote(incomplete)} --replace${ofStack}`
+    ? `hybrid app copy ${app} <source> --volume ${shellWord(incomplete)} --replace${ofStack}`
     : `repeat 'hybrid app copy ${app}' with --replace`;
   const back =
     undo === undefined ? "" : `, or undo it: ${undoCopyCommand(app, incomplete, undo)}${ofStack}`;

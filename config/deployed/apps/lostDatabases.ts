@@ -1,5 +1,6 @@
+import { isDeepStrictEqual } from "node:util";
 import { FixableError } from "../../base/fixableError";
-import { deepEqual, type Json } from "../../base/json";
+import type { Json } from "../../base/json";
 import { withoutEmptyValues } from "../../base/kubernetes/emptyValues";
 import type {
   ConfigMap,
@@ -110,7 +111,7 @@ export function endsPods(old: Deployment, next: Deployment | undefined): boolean
   const templateOf = ({ spec }: Deployment): Json =>
     withoutEmptyValues(spec?.template ?? {}) as Json;
   if (next === undefined || (next.spec?.replicas ?? 1) < (old.spec?.replicas ?? 1)) return true;
-  return !deepEqual(templateOf(old), templateOf(next));
+  return !isDeepStrictEqual(templateOf(old), templateOf(next));
 }
 
 /** For a restore or a repair, which goes on. */

@@ -1,7 +1,7 @@
+import { ownValue } from "../../base/values";
 import type { AppSettings } from "../../sections/app";
 import { contains } from "../../base/cidr";
 import { type Destination, destinationsOf, isNetwork } from "../network/destinations";
-import { ownValue } from "../../base/json";
 import { privateNetworks } from "../../base/specialNetworks";
 
 export type Vpn = NonNullable<AppSettings["vpn"]>;

@@ -1,8 +1,8 @@
+import { ownValue } from "../../base/values";
 import { appsIn } from "../apps/resolved";
 import { visitStorage } from "../cost/storageClaims";
 import type { Settings } from "../../sections/settings";
 import { volumeName } from "../apps/names";
-import { ownValue } from "../../base/json";
 import { datastoresByClass, homeClassOfVolume } from "../storage/volumeClasses";
 
 export interface PlannedClaim {

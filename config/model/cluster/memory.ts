@@ -1,5 +1,5 @@
 import type { ChartWorkload, ContainerSize } from "../../../catalog/chart";
-import { isMap, mergeValues } from "../../../catalog/values";
+import { isPlainObject, mergeValues } from "../../base/values";
 import { claimedGib } from "../cost/quantity";
 import type { PlannedPods } from "../features/plan";
 import { type Json, valueAt } from "../../base/json";
@@ -54,7 +54,7 @@ export function workloadsOf(
   { chart, values }: InstalledRelease,
   helmValues: unknown,
 ): readonly ChartWorkload[] {
-  const merged = mergeValues(values ?? {}, isMap(helmValues) ? helmValues : {});
+  const merged = mergeValues(values ?? {}, isPlainObject(helmValues) ? helmValues : {});
   const isEmpty = Object.keys(merged).length === 0;
   const at: ValueAt = (path) => (isEmpty ? undefined : valueAt(merged as Json, ...path.split(".")));
   return chart.workloads

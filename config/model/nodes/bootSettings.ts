@@ -1,12 +1,5 @@
-import {
-  deepEqual,
-  type Json,
-  objectAt,
-  objectsAt,
-  templateText,
-  textAt,
-  valueAt,
-} from "../../base/json";
+import { isDeepStrictEqual } from "node:util";
+import { type Json, objectAt, objectsAt, templateText, textAt, valueAt } from "../../base/json";
 import { canCreate, criCustomizationFile, type MachineFile, machineFilesOf } from "./bootFiles";
 
 /*
@@ -69,7 +62,7 @@ export function bootSettingsOf(documents: readonly Json[]): BootSettings {
     ]),
     modules,
     ambiguousModules: moduleEntries
-      .filter(([name, parameters]) => !deepEqual(parameters, modules.get(name)))
+      .filter(([name, parameters]) => !isDeepStrictEqual(parameters, modules.get(name)))
       .map(([name]) => name),
   };
 }
@@ -87,7 +80,7 @@ export const changeNames = {
 
 export const differingKeys = (left: Values, right: Values): readonly string[] =>
   [...new Set([...left.keys(), ...right.keys()])].filter(
-    (key) => !deepEqual(left.get(key), right.get(key)),
+    (key) => !isDeepStrictEqual(left.get(key), right.get(key)),
   );
 
 const byPath = (files: readonly MachineFile[]): Values =>
@@ -130,5 +123,5 @@ export const changesRebootField = (before: readonly Json[], after: readonly Json
   rebootFields.some((field) => {
     const valuesIn = (patches: readonly Json[]): readonly Json[] =>
       patches.flatMap((patch) => valueAt(patch, "machine", ...field.split(".")) ?? []);
-    return !deepEqual(valuesIn(before), valuesIn(after));
+    return !isDeepStrictEqual(valuesIn(before), valuesIn(after));
   });

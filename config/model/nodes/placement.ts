@@ -1,5 +1,6 @@
 import type { ChartValues, InstalledChart } from "../../../catalog/chart";
-import { mergeValues, singleReplicaValues } from "../../../catalog/values";
+import { singleReplicaValues } from "../../../catalog/values";
+import { mergeValues } from "../../base/values";
 import type { Site } from "../../sections/settings";
 import { runsWorkloads, type TopologySettings, topologyOf } from "./topology";
 

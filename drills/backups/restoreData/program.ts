@@ -1,7 +1,8 @@
 import { nameOf, namespaceOf } from "../../../cli/stack/cluster/objects";
 import { type Deployer, programObject } from "../../../cli/commands/restore/data/deployer";
 import { flavors } from "../../../components/vault/flavors";
-import { type JsonObject, objectAt, ownValue, textAt } from "../../../config/base/json";
+import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
+import { ownValue } from "../../../config/base/values";
 import { installOperators, withoutDownload } from "../backup/setup";
 import type { Context } from "../../grounds/realNode/pods/podDrill";
 import { vaultChartObjects } from "../../grounds/realNode/pods/vaultChart";

@@ -1,5 +1,5 @@
+import { isDeepStrictEqual } from "node:util";
 import {
-  deepEqual,
   isList,
   isObject,
   type Json,
@@ -39,7 +39,7 @@ export function difference(
   real: Json | undefined,
 ): string[] {
   const [expected, got] = [withoutEmpty(ours), withoutEmpty(real)];
-  return deepEqual(expected, got)
+  return isDeepStrictEqual(expected, got)
     ? []
     : [`${subject}: expected ${shown(expected)}, got ${shown(got)}`];
 }

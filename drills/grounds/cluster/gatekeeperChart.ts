@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { shellWord } from "../../../cli/base/terminal/shell";
 import { root } from "../../../config/base/root";
+import { shellWord } from "../../../config/base/shell";
 import { gatekeeper } from "../../../features/admission/chart";
 import type { Owner } from "../../harness/owner";
 import { programOf } from "../daemons/prerequisites";

@@ -5,10 +5,10 @@ import {
   type JsonObject,
   objectAt,
   objectsAt,
-  ownValue,
   textAt,
   valueAt,
 } from "../../../config/base/json";
+import { ownValue } from "../../../config/base/values";
 import { modelKeySecret } from "../../../config/model/apps/secrets";
 import { type Authority, selfSigned } from "../../../simulation/certificates";
 import { type ApiObject, described, referenceTo } from "../../../lab/kubernetes/apiObject";

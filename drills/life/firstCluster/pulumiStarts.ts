@@ -1,8 +1,8 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { shellWord } from "../../../cli/base/terminal/shell";
 import { programsOf, toolOf } from "../../../cli/base/tools/recipes";
 import { packageDirectory } from "../../../config/base/root";
+import { shellWord } from "../../../config/base/shell";
 
 /**
  * Records each start of the Pulumi CLI in a project, whichever process starts it. The project's `.tools/bin` is the

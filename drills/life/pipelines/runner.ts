@@ -1,8 +1,8 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { shellWord } from "../../../cli/base/terminal/shell";
 import { outputOf, run } from "../../../config/base/processes";
 import { root } from "../../../config/base/root";
+import { shellWord } from "../../../config/base/shell";
 import type { Finished, Lab } from "../../../lab/lab";
 import { copyCheckout, writeFiles } from "../../harness/npmUser";
 import { stack } from "../../harness/owner";

@@ -6,6 +6,7 @@ import {
   templateText,
   textAt,
 } from "../../../config/base/json";
+import { shellQuote } from "../../../config/base/shell";
 import { homeNamespace } from "../../../config/model/network/homeAccess";
 import { toStrings } from "../../../config/base/values";
 import { coreDnsProgram } from "../../../drills/grounds/cilium/clusterDns";
@@ -41,8 +42,6 @@ export function installCommands(): void {
     });
 }
 
-const quoted = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
-
 /** With only the capabilities of the container. */
 function commandOf(container: JsonObject): string {
   const security = objectAt(container, "securityContext");
@@ -60,7 +59,7 @@ function commandOf(container: JsonObject): string {
     ...toStrings(container["command"] ?? [coreDnsProgram]),
     ...toStrings(container["args"]),
   ]
-    .map(quoted)
+    .map(shellQuote)
     .join(" ");
 }
 

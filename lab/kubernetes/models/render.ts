@@ -1,5 +1,4 @@
 import type { ChartContainer, ChartWorkload } from "../../../catalog";
-import { mergeValues } from "../../../catalog/values";
 import {
   type Json,
   type JsonObject,
@@ -9,6 +8,7 @@ import {
   textAt,
   valueAt,
 } from "../../../config/base/json";
+import { mergeValues } from "../../../config/base/values";
 import type { ApiObject } from "../apiObject";
 import type { ChartModel, ReleaseContext } from "./model";
 

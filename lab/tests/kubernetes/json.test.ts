@@ -1,4 +1,4 @@
-import { deepEqual, type Json, mergeJson } from "../../../config/base/json";
+import { type Json, mergeJson } from "../../../config/base/json";
 
 it.each<[string, Json, Json, Json]>([
   ["merge maps", { a: { b: 1, c: 2 } }, { a: { c: 3 } }, { a: { b: 1, c: 3 } }],
@@ -8,9 +8,4 @@ it.each<[string, Json, Json, Json]>([
   ["replace a map by a text", { a: { b: 1 } }, { a: "text" }, { a: "text" }],
 ])("the values of a release %s", (_, defaults, values, result) => {
   expect(mergeJson(defaults, values)).toEqual(result);
-});
-
-it("compares objects without the order of their keys", () => {
-  expect(deepEqual({ a: 1, b: [{}] }, { b: [{}], a: 1 })).toBe(true);
-  expect(deepEqual({ a: 1 }, { a: 1, b: 2 })).toBe(false);
 });

@@ -4,9 +4,9 @@ import {
   provisionerSites,
   type SearchSettings,
 } from "../../../../components/backup/claims/search";
+import { ownValue } from "../../../../config/base/values";
 import { backupMark, databaseLabel } from "../../../../config/model/cluster/claimBackups";
 import type { Report } from "../../../../config/model/backups/reports";
-import { ownValue } from "../../../../config/base/json";
 import type {
   Namespace,
   PersistentVolumeClaim,

@@ -1,4 +1,5 @@
 import { FixableError } from "../../../../config/base/fixableError";
+import { shellWord } from "../../../../config/base/shell";
 import type { Backup, Holder, Log } from "../../../backups/data/holder";
 import {
   type BackupChoice,
@@ -16,7 +17,6 @@ import {
   titleOf,
 } from "../../../backups/data/text";
 import { UsageError } from "../../../base/command/exitCodes";
-import { shellWord } from "../../../base/terminal/shell";
 
 /* Which parts of an application a restore takes, and from which backups. */
 

@@ -1,4 +1,5 @@
 import { ApiError } from "../../../../components/kubernetes/connection";
+import { shellWord } from "../../../../config/base/shell";
 import { claimOfCopy } from "../../../../config/deployed/apps/copyMark";
 import { appsIn } from "../../../../config/model/apps/resolved";
 import { sharedDirectoriesOf } from "../../../../config/model/apps/shares";
@@ -18,7 +19,6 @@ import { RestoreLease } from "../../../backups/loss/lease";
 import { partStep, RestoreRecord } from "../../../backups/loss/record";
 import { appsWithBackups, appVolumes, volumeHolder } from "../../../backups/volumes/volumes";
 import { refuseSeveral } from "../../../base/command/exitCodes";
-import { shellWord } from "../../../base/terminal/shell";
 import type { Terminal } from "../../../base/terminal/terminal";
 import { Application } from "../../../stack/cluster/application";
 import { databaseRisks } from "../../../stack/cluster/lostDatabases";

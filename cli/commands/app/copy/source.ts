@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import path from "node:path";
+import { shellWord } from "../../../../config/base/shell";
 import { formatValue } from "../../../../config/problems/problem";
 import { UsageError } from "../../../base/command/exitCodes";
-import { shellWord } from "../../../base/terminal/shell";
 import type { PipedProgram } from "./streams";
 
 const tar = (directory: string) =>

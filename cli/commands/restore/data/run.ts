@@ -20,7 +20,6 @@ import { claimUncoveredDisks, makeRoomFor } from "../../../backups/recovery/clai
 import { acceptOtherClasses, releaseRoom } from "../../../backups/recovery/room";
 import type { MomentOptions } from "../../../backups/recovery/moments";
 import { LostFilesError } from "../../../backups/volumes/writeFiles";
-import { groupBy } from "../../../base/groupBy";
 import { queue } from "../../../base/queue";
 import type { Progress } from "../../../base/terminal/progress";
 import { extended } from "../../../stack/context";
@@ -171,7 +170,7 @@ class DataRestore {
   async #compare(): Promise<void> {
     await this.#policies(async () => {
       this.#comparison = await compareClaims(this.context, this.record, this.options.skipped);
-      for (const [name, own] of groupBy(
+      for (const [name, own] of Map.groupBy(
         this.#comparison.differences,
         (difference) => difference.name,
       ))

@@ -1,9 +1,10 @@
 import { parse, stringify } from "yaml";
 import { z } from "zod";
+import { valueAt } from "../../../../config/base/json";
 import type { KeyPair } from "../../../talos/secrets";
 import { generateSecrets, generateTalosconfig } from "../../../talos/talosctl";
 import { text } from "../../inputs";
-import { type Properties, valueAt, isProperties, revealAll, secret } from "../../values";
+import { type Properties, isProperties, revealAll, secret } from "../../values";
 
 const pairSchema = z.object({ crt: z.string(), key: z.string() });
 
@@ -59,14 +60,14 @@ export async function newMachineSecrets(talosVersion = ""): Promise<Properties> 
 
 /** One key pair of the machine secrets, such as `k8s`. */
 function keyPairOf(machineSecrets: Properties, name: string): KeyPair {
-  const pair = valueAt(machineSecrets, ["certs", name]);
+  const pair = valueAt(machineSecrets, "certs", name);
   const { cert, key } = isProperties(pair) ? revealAll(pair) : {};
   return { cert: text(cert) ?? "", key: text(key) ?? "" };
 }
 
 /** Machine secrets in the format of `talosctl`. */
 export function secretsYaml(machineSecrets: Properties): string {
-  const read = (...path: string[]): string => text(valueAt(machineSecrets, path)) ?? "";
+  const read = (...path: string[]): string => text(valueAt(machineSecrets, ...path)) ?? "";
   const pair = (name: string): z.infer<typeof pairSchema> => {
     const { cert, key } = keyPairOf(machineSecrets, name);
     return { crt: cert, key };

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { shellWord } from "../../../cli/base/terminal/shell";
+import { shellWord } from "../../../config/base/shell";
 
 it.each([
   "plan.json",
@@ -18,4 +18,5 @@ it.each([
 
 it("leaves simple words without quotes", () => {
   expect(shellWord("/srv/state/a-1.json")).toBe("/srv/state/a-1.json");
+  expect(shellWord("ops+acme@example.com")).toBe("ops+acme@example.com");
 });
