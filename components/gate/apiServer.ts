@@ -1,4 +1,6 @@
-import * as https from "node:https";
+import { isIPv6 } from "node:net";
+import { text } from "node:stream/consumers";
+import { httpRequest } from "../../config/base/http/client";
 import type { ClientCredentials } from "../certificates/clientCertificate";
 import { noteFailedConnection } from "../kubernetes/failedConnections";
 
@@ -20,41 +22,27 @@ const requestTimeoutMilliseconds = 5_000;
 const etcdChecks = ["[+]etcd ok", "[+]etcd-readiness ok"];
 
 /** Sends a request to one API server. */
-export function get(
+export async function get(
   address: string,
   { authorityPem, certificatePem, privateKeyPem }: ClientCredentials,
   path: string,
 ): Promise<{ status: number; body: string }> {
-  return new Promise((resolve, reject) => {
-    const request = https.get(
-      {
-        host: address,
-        port: apiPort,
-        path,
-        ca: authorityPem,
-        cert: certificatePem,
-        key: privateKeyPem,
-        // The cluster's authority signs certificates of this cluster only, so the host name does not matter.
-        checkServerIdentity: () => undefined,
-        agent: false,
-        timeout: requestTimeoutMilliseconds,
-      },
-      (response) => {
-        let body = "";
-        response.setEncoding("utf8");
-        response.on("data", (chunk: string) => (body += chunk));
-        response.on("end", () => {
-          resolve({ status: response.statusCode ?? 0, body });
-        });
-        response.on("error", reject);
-      },
-    );
-    request.on("timeout", () => request.destroy(new Error("no response within 5 s")));
-    request.on("error", (error) => {
-      noteFailedConnection(address, apiPort);
-      reject(error);
+  const host = isIPv6(address) ? `[${address}]` : address;
+  try {
+    const { status, body } = await httpRequest(new URL(`https://${host}:${apiPort}${path}`), {
+      ca: authorityPem,
+      cert: certificatePem,
+      key: privateKeyPem,
+      // The cluster's authority signs certificates of this cluster only, so the host name does not matter.
+      checkServerIdentity: () => undefined,
+      agent: false,
+      timeout: requestTimeoutMilliseconds,
     });
-  });
+    return { status, body: await text(body) };
+  } catch (error) {
+    noteFailedConnection(address, apiPort);
+    throw error;
+  }
 }
 
 /** Reads `/readyz` of one control plane's own API server. */

@@ -1,3 +1,5 @@
+import { Readable } from "node:stream";
+import { createGunzip } from "node:zlib";
 import { FixableError } from "../../../config/base/fixableError";
 import type { ImageName } from "../../../config/model/images/imageName";
 import { bytesUpTo } from "../../../config/base/bytesUpTo";
@@ -7,7 +9,8 @@ import {
   parseToken,
   tokenUrl,
 } from "../../../config/base/http/challenge";
-import { redirectLimit, redirectTarget } from "../../../config/base/http/redirect";
+import { httpRequest, type StreamedResponse } from "../../../config/base/http/client";
+import { followRedirects } from "../../../config/base/http/redirect";
 
 /* Requests of the OCI distribution API. */
 
@@ -34,37 +37,40 @@ export const registryUrl = (registry: string): URL =>
     `${isThisMachine(registry) ? "http" : "https"}://${registry === "docker.io" ? "registry-1.docker.io" : registry}/v2/`,
   );
 
-const redirectStatuses = [301, 302, 303, 307, 308];
+/** One request to a registry or its token service. Some reject a client without a name. */
+export const registryRequest = (
+  url: URL,
+  signal: AbortSignal,
+  headers: Readonly<Record<string, string>> = {},
+  method = "GET",
+): Promise<StreamedResponse> =>
+  httpRequest(url, {
+    method,
+    signal,
+    headers: { "user-agent": "node", accept: "*/*", "accept-encoding": "gzip", ...headers },
+  });
 
-/** Follows redirects, but none to `http:` at another host. @param send makes one request, with the headers for its URL */
-async function follow(first: URL, send: (url: URL) => Promise<Response>): Promise<Response> {
-  for (let [url, count] = [first, 0]; count <= redirectLimit; count += 1) {
-    const response = await send(url);
-    const location = response.headers.get("location");
-    if (!redirectStatuses.includes(response.status) || location === null) return response;
-    await response.body?.cancel();
-    url = redirectTarget(url, location);
-  }
-  throw new Error(`it redirects more than ${redirectLimit} times`);
-}
+const isSuccess = (status: number): boolean => status >= 200 && status < 300;
 
 /** Registries accept manifests of up to 4 MiB. */
 const limitMiB = 8;
 
 /** The body of a response. The limit applies after its decompression. */
-async function registryText({ body }: Response): Promise<string> {
-  const bytes = body === null ? Buffer.of() : await bytesUpTo(body, limitMiB * 1_048_576);
+async function registryText({ body, headers }: StreamedResponse): Promise<string> {
+  const isCompressed = headers.get("content-encoding") === "gzip";
+  const content = isCompressed ? Readable.from(body).compose(createGunzip()) : body;
+  const bytes = await bytesUpTo(content, limitMiB * 1_048_576);
   if (bytes === undefined) throw new Error(`its answer has more than ${limitMiB} MiB`);
   return bytes.toString();
 }
 
-export type RegistryAnswer = Pick<Response, "url" | "headers"> & { readonly text: string };
+export type RegistryAnswer = Pick<StreamedResponse, "url" | "headers"> & { readonly text: string };
 
 /** The token in the response of a token service. @param subject the host that has named the service */
-async function tokenIn(response: Response, subject: string): Promise<string> {
-  const { ok, status } = response;
-  if (!ok) {
-    await response.body?.cancel();
+async function tokenIn(response: StreamedResponse, subject: string): Promise<string> {
+  const { status } = response;
+  if (!isSuccess(status)) {
+    response.cancel();
     const reason = [401, 403].includes(status) ? "needs a login" : `returned the status ${status}`;
     throw new RegistryError(`${subject} ${reason}`, status);
   }
@@ -110,13 +116,15 @@ export class RegistryClient {
     const first = new URL(resource, this.#base);
     if (!this.#origins.has(first.origin))
       throw new Error(`it links to another host, ${first.host}`);
-    const response = await follow(first, (url) => this.#sendAuthorized(url, method, signal));
-    const { ok, status, url, headers } = response;
-    if (ok) return { url, headers, text: await registryText(response) };
-    await response.body?.cancel();
+    const response = await followRedirects(first, (url) =>
+      this.#sendAuthorized(url, method, signal),
+    );
+    const { status, url, headers } = response;
+    if (isSuccess(status)) return { url, headers, text: await registryText(response) };
+    response.cancel();
     // Some registries have no HEAD.
     if (method === "HEAD" && status === 405) return this.get(resource, signal);
-    throw new RegistryError(`${this.#subject(new URL(url))} returned the status ${status}`, status);
+    throw new RegistryError(`${this.#subject(url)} returned the status ${status}`, status);
   }
 
   /** Who has answered, at the start of a reason. */
@@ -125,17 +133,17 @@ export class RegistryClient {
   }
 
   /** Answers a challenge once, also that for an expired token. */
-  async #sendAuthorized(url: URL, method: string, signal: AbortSignal): Promise<Response> {
-    const send = (): Promise<Response> => {
+  async #sendAuthorized(url: URL, method: string, signal: AbortSignal): Promise<StreamedResponse> {
+    const send = (): Promise<StreamedResponse> => {
       const authorization = this.#authorizations.get(url.origin);
       const headers = { accept: this.#accept, ...(authorization && { authorization }) };
-      return fetch(url, { method, headers, signal, redirect: "manual" });
+      return registryRequest(url, signal, headers, method);
     };
     this.#origins.add(url.origin);
     const response = await send();
     const challenges = challengesIn(response.headers);
     if (response.status !== 401 || challenges.length === 0) return response;
-    await response.body?.cancel();
+    response.cancel();
     this.#authorizations.set(url.origin, await this.#authorization(url, challenges, signal));
     return send();
   }
@@ -157,9 +165,9 @@ export class RegistryClient {
     if (basic !== undefined && service.protocol !== "https:" && !isLocal) {
       throw new Error(`it asks for the password without TLS, at ${service.host}`);
     }
-    const response = await follow(service, (url) => {
+    const response = await followRedirects(service, (url) => {
       const headers = basic && url.origin === service.origin ? { authorization: basic } : {};
-      return fetch(url, { headers, signal, redirect: "manual" });
+      return registryRequest(url, signal, headers);
     });
     return `Bearer ${await tokenIn(response, subject)}`;
   }

@@ -1,6 +1,6 @@
-import { request as requestHttp } from "node:http";
-import { request as requestHttps } from "node:https";
+import { text } from "node:stream/consumers";
 import { getCACertificates, type SecureContextOptions } from "node:tls";
+import { httpRequest } from "../../../config/base/http/client";
 import { messageOf } from "../../../config/base/messageOf";
 import { canonicalRoots } from "../../../config/model/network/trustedRoots";
 import { UnavailableError } from "../unavailableError";
@@ -56,7 +56,7 @@ export const curlCommand = (address: string | URL): string =>
  * @throws UntrustedCertificateError if the certificate fails verification
  * @throws NoResponseError if the server does not respond
  */
-export function sendRequest(
+export async function sendRequest(
   address: string | URL,
   {
     method = "GET",
@@ -72,6 +72,7 @@ export function sendRequest(
   const url = new URL(address);
   const options = {
     method,
+    body,
     rejectUnauthorized: !insecure,
     ...trusting(ca),
     agent: false as const,
@@ -89,36 +90,25 @@ export function sendRequest(
     },
   };
   const start = Date.now();
-  return new Promise((resolve, reject) => {
-    const fail = (error: NodeJS.ErrnoException): void => {
-      const { code = "" } = error;
-      const fix = curlCommand(url);
-      reject(
-        certificateErrors.test(code)
-          ? new UntrustedCertificateError(`${url.host}: certificate is not trusted (${code})`, fix)
-          : new NoResponseError(`${url.host} does not respond: ${messageOf(error)}`, fix),
-      );
+  try {
+    const response = await httpRequest(url, options);
+    const content = await text(response.body);
+    // The Date header has whole seconds, and was written between the request and the response.
+    const localTime = (start + Date.now()) / 2;
+    const serverTime = Date.parse(response.headers.get("date") ?? "") + 500;
+    return {
+      status: response.status,
+      phrase: response.phrase,
+      body: content,
+      skewSeconds: Number.isNaN(serverTime) ? undefined : (serverTime - localTime) / 1_000,
     };
-    const send = url.protocol === "http:" ? requestHttp : requestHttps;
-    const request = send(url, options, (response) => {
-      let text = "";
-      response.setEncoding("utf8").on("data", (part: string) => (text += part));
-      response.on("error", fail);
-      response.on("end", () => {
-        // The Date header has whole seconds, and was written between the request and the response.
-        const localTime = (start + Date.now()) / 2;
-        const serverTime = Date.parse(response.headers.date ?? "") + 500;
-        resolve({
-          status: response.statusCode ?? 0,
-          phrase: response.statusMessage ?? "",
-          body: text,
-          skewSeconds: Number.isNaN(serverTime) ? undefined : (serverTime - localTime) / 1_000,
-        });
-      });
-    });
-    request.on("error", fail);
-    request.end(body);
-  });
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    const fix = curlCommand(url);
+    throw certificateErrors.test(code ?? "")
+      ? new UntrustedCertificateError(`${url.host}: certificate is not trusted (${code})`, fix)
+      : new NoResponseError(`${url.host} does not respond: ${messageOf(error)}`, fix);
+  }
 }
 
 /** The parsed body of a response. @throws UnavailableError if it is not JSON */

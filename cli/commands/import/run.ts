@@ -2,6 +2,7 @@ import { realpathSync } from "node:fs";
 import path from "node:path";
 import { cleanArguments } from "../../../config/sections/values/cleanForm";
 import { dnsName } from "../../../config/sections/values/formats";
+import { ConnectionError } from "../../../config/base/http/client";
 import { messageOf } from "../../../config/base/messageOf";
 import { formatValue } from "../../../config/problems/problem";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
@@ -61,7 +62,9 @@ async function inspect(
         images.set(image, await inspectImage(writtenImage(image), interruption));
         return [];
       } catch (error) {
-        const reason = messageOf(error).replace(/.*(fetch failed|timeout).*/, "it is unreachable");
+        const isUnreachable =
+          error instanceof ConnectionError || (error as Error).name === "TimeoutError";
+        const reason = isUnreachable ? "it is unreachable" : messageOf(error);
         return `${image}: the registry gave no user, ports or volumes, because ${reason.slice(0, 100)}`;
       }
     }),

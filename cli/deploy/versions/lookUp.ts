@@ -1,11 +1,11 @@
 import { FixableError } from "../../../config/base/fixableError";
+import { ConnectionError } from "../../../config/base/http/client";
 import { imageNameOf, repositoryOf } from "../../../config/model/images/imageName";
 import { imageVersion } from "../../../config/model/images/version";
 import { messageOf } from "../../../config/base/messageOf";
 import { tagOf } from "../../../config/base/versions";
 import { RegistryError } from "../../base/http/registryClient";
 import { printable } from "../../base/terminal/printable";
-import { UnavailableError } from "../../base/unavailableError";
 import { inParallel } from "../../../config/base/inParallel";
 import { type Choice, choose, isComparable } from "./choice";
 import { hasLogin, type Logins } from "./logins";
@@ -52,14 +52,11 @@ export function realRegistries(logins: Logins, interruption: AbortSignal): Regis
   };
 }
 
-/** `fetch` has the cause of a failed connection in a second error. */
 function reasonOf(error: unknown): string {
-  const { name, cause } = error as Error;
-  if (name === "TimeoutError") return "no answer in time";
-  if (error instanceof UnavailableError) return printable(error.message);
-  if (name !== "TypeError" || cause === undefined) return printable(messageOf(error));
-  const { code, message } = cause as NodeJS.ErrnoException;
-  return `no connection (${printable(code ?? message)})`;
+  if ((error as Error).name === "TimeoutError") return "no answer in time";
+  return error instanceof ConnectionError
+    ? `no connection (${printable(error.code ?? error.message)})`
+    : printable(messageOf(error));
 }
 
 /** No registry answers. */

@@ -5,6 +5,7 @@ import {
   type RegistryAnswer,
   RegistryClient,
   type RegistryLogin,
+  registryRequest,
   registryUrl,
 } from "../../base/http/registryClient";
 import { readImage } from "../../base/http/registryImage";
@@ -27,8 +28,8 @@ export async function contact(
   interruption: AbortSignal,
 ): Promise<void> {
   const signal = within(seconds, interruption);
-  const response = await fetch(registryUrl(registry), { signal, redirect: "manual" });
-  await response.body?.cancel();
+  const response = await registryRequest(registryUrl(registry), signal);
+  response.cancel();
 }
 
 function tagsIn(page: string): string[] {

@@ -10,7 +10,7 @@ export interface Challenge {
 /** A scheme, or a parameter with its quoted or bare value. */
 const part = /([\w-]+)(?:\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s,]*)))?/g;
 
-/** The challenges of a response. `fetch` joins several headers with commas. */
+/** The challenges of a response. Node joins several headers with commas. */
 export function challengesIn(headers: Headers): readonly Challenge[] {
   const challenges: { scheme: string; parameters: Map<string, string> }[] = [];
   for (const [, word = "", quoted, bare] of (headers.get("www-authenticate") ?? "").matchAll(
@@ -46,7 +46,7 @@ export function parseToken(text: string): string {
       .regex(/^[ -~]+$/)
       .parse([answer.access_token, answer.token].find(Boolean));
   } catch {
-    // The messages of the parser and of `fetch` would quote the token.
+    // The message of the parser would quote the token.
     throw new Error("its token service returned no token");
   }
 }
