@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { decodeText } from "../../config/file/yamlText";
+import { decodeLossy } from "../../config/base/text";
 
 /*
  * What the bytes of a file with a passphrase can mean. An editor adds spaces, line ends and a byte order mark, and a
@@ -14,7 +14,7 @@ export function readingOfPulumi(bytes: Buffer): string | undefined {
 
 /** The likeliest first. A file with one plain line has one reading. */
 export function readingsOf(bytes: Buffer): readonly string[] {
-  const [text, raw] = [decodeText(bytes), bytes.toString()];
+  const [text, raw] = [decodeLossy(bytes), bytes.toString()];
   const readings = [
     text.trim(),
     readingOfPulumi(bytes),

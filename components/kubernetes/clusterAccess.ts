@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import path from "node:path";
 import { createSecureContext } from "node:tls";
 import { parseDocument } from "yaml";
@@ -12,7 +12,7 @@ import {
   textAt,
 } from "../../config/base/json";
 import { messageOf } from "../../config/base/messageOf";
-import { decodeText } from "../../config/file/yamlText";
+import { readLossy } from "../../config/base/text";
 import type { ExecPlugin } from "./execPlugin";
 
 /* Reads from kubeconfigs how to reach an API server. Messages never contain a key or a token. */
@@ -112,7 +112,7 @@ function fileAt({ file, place, values }: Entry, key: string): string | undefined
   }
   const resolved = path.resolve(path.dirname(file), name);
   try {
-    return decodeText(readFileSync(resolved));
+    return readLossy(resolved);
   } catch (error) {
     const { code = "" } = error as NodeJS.ErrnoException;
     throw new FixableError(
@@ -250,7 +250,7 @@ export function accessOfFiles(files: string, contextName?: string, directory = "
 
 function readKubeconfig(file: string): string {
   try {
-    return decodeText(readFileSync(file));
+    return readLossy(file);
   } catch (error) {
     throw new FixableError(`${file}: cannot be read (${messageOf(error)})`, newFile, {
       cause: error,

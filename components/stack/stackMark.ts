@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import {
@@ -6,7 +6,7 @@ import {
   clusterMark,
   originOf,
 } from "../../config/base/kubernetes/clusterMark";
-import { decodeText } from "../../config/file/yamlText";
+import { readLossy } from "../../config/base/text";
 
 const apiGroup = "rbac.authorization.k8s.io";
 
@@ -15,7 +15,7 @@ export function markCluster(name: string, opts: pulumi.CustomResourceOptions): v
   const stack = pulumi.getStack();
   // The engine starts the program in the directory of the stack file.
   const file = `Pulumi.${stack}.yaml`;
-  const origin = existsSync(file) ? originOf(decodeText(readFileSync(file))) : "";
+  const origin = existsSync(file) ? originOf(readLossy(file)) : "";
   const metadata = clusterMark;
   new k8s.core.v1.ConfigMap(name, { metadata, data: { stack, origin } }, opts);
   const resourceNames = [clusterMark.name, authorityConfigMap];

@@ -4,7 +4,7 @@ import { editFix, entryEditFix, type Fix, textFix } from "../problems/fix";
 import { nearest } from "../base/nearest";
 import { formatValue, type Problem } from "../problems/problem";
 import { formatCount } from "./yamlLimits";
-import { decodeText, exactText, isMisdecoded } from "./yamlText";
+import { decodeText, EncodingError } from "../base/text";
 
 type Failure = Pick<Problem, "message"> & Fix;
 
@@ -54,14 +54,7 @@ function read(directory: string, name: string, maximumBytes: number): string | F
     const message = `expected a file of at most ${formatCount(maximumBytes)} bytes, got ${got} with ${formatCount(status.size)}`;
     return { message, ...textFix(`shorten ${name}`) };
   }
-  const bytes = readFileSync(file);
-  const text = decodeText(bytes).replaceAll("\r\n", "\n");
-  if (exactText(bytes) !== undefined) return text;
-  const line = text.split("\n").findIndex(isMisdecoded) + 1;
-  return {
-    message: `expected a text in UTF-8, got ${got}, whose line ${line} is binary or has another encoding`,
-    ...textFix(`save ${name} as UTF-8`),
-  };
+  return decodeText(readFileSync(file)).replaceAll(/\r\n?/g, "\n");
 }
 
 /**
@@ -76,6 +69,12 @@ export function readProjectFile(
   try {
     return read(directory, name, maximumBytes);
   } catch (error) {
+    if (error instanceof EncodingError) {
+      return {
+        message: `expected a text in UTF-8, got ${formatValue(name)}, whose line ${error.line} is binary or has another encoding`,
+        ...textFix(`save ${name} as UTF-8`),
+      };
+    }
     const { code } = error as NodeJS.ErrnoException;
     if (code === undefined) throw error;
     const message = `expected a readable file, got ${formatValue(name)} with the error ${code}`;

@@ -6,7 +6,7 @@ import { stackNames } from "../base/pulumi/stackNames";
 import { parseStackFile } from "./stackText";
 import type { ParsedStackFile } from "./parsedStackFile";
 import { sizeError } from "./yamlLimits";
-import { decodeText, encodingErrors, exactText } from "./yamlText";
+import { decodeText } from "../base/text";
 
 /** A stack file that is missing or cannot be parsed. Without a fix, its problem may list several problems with theirs. */
 export class StackFileError extends FixableError {
@@ -25,12 +25,9 @@ function readWith(file: string, parse: (text: string) => ParsedStackFile): Parse
   const tooLarge = sizeError(statSync(file).size);
   if (tooLarge !== undefined) throw refusal(tooLarge);
   const bytes = readFileSync(file);
-  const text = decodeText(bytes);
-  // The engine rejects another encoding even in a comment.
-  const [encodingError] = exactText(bytes) === undefined ? encodingErrors(text) : [];
-  if (encodingError !== undefined) throw refusal(encodingError);
   try {
-    return parse(text);
+    // The YAML parser does not know a carriage return as a line end of its own. The engine does.
+    return parse(decodeText(bytes).replaceAll(/\r(?!\n)/g, "\n"));
   } catch (error) {
     throw refusal(problemOfError(error), fixOfError(error));
   }

@@ -44,39 +44,6 @@ export interface YamlText {
   readonly lineOf: (path: Path) => number | undefined;
 }
 
-/** UTF-16 needs its byte order mark. The result has no such mark. */
-function decode(bytes: Buffer, fatal: boolean): string {
-  const encoding = { fffe: "utf-16le", feff: "utf-16be" }[bytes.subarray(0, 2).toString("hex")];
-  return new TextDecoder(encoding ?? "utf-8", { fatal }).decode(bytes);
-}
-
-/** Decodes a file in UTF-8 or UTF-16, with any line ends. The engine accepts them all. Invalid bytes become U+FFFD. */
-export function decodeText(bytes: Buffer): string {
-  // The YAML parser does not know a carriage return as a line end of its own.
-  return decode(bytes, false).replaceAll(/\r(?!\n)/g, "\n");
-}
-
-/** The text in UTF-8 or UTF-16, with its own line ends; undefined for binary data or another encoding. */
-export function exactText(bytes: Buffer): string | undefined {
-  try {
-    const text = decode(bytes, true);
-    return text.includes("\0") ? undefined : text;
-  } catch {
-    return undefined;
-  }
-}
-
-/** Whether a decoded text came from binary data or from an unsupported encoding. */
-export const isMisdecoded = (text: string): boolean => /[\uFFFD\0\p{Surrogate}]/u.test(text);
-
-/** The error of a text that was decoded from an unsupported encoding. */
-export function encodingErrors(text: string): readonly string[] {
-  const index = text.split("\n").findIndex(isMisdecoded);
-  return index < 0
-    ? []
-    : [`line ${index + 1}: expected UTF-8, got another encoding. Fix: save the file as UTF-8`];
-}
-
 /** Keys and indices from the root of the document to a node. */
 export function pathOf(ancestors: readonly (Document | Node | Pair)[], node: Node): Path {
   return ancestors.flatMap((ancestor, index): Path => {

@@ -1,4 +1,4 @@
-import { globSync, readFileSync } from "node:fs";
+import { globSync } from "node:fs";
 import path from "node:path";
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { withoutUrlCredentials } from "../../config/base/render/credentials";
@@ -7,7 +7,7 @@ import { filesMatching } from "../../config/base/render/filePatterns";
 import { limitedManifests } from "../../config/base/render/manifests";
 import { projectDirectory } from "../../config/base/root";
 import { elementReaders, toText } from "../../config/base/values";
-import { decodeText } from "../../config/file/yamlText";
+import { readLossy } from "../../config/base/text";
 import { known, unchecked } from "../engine/unknown";
 import { insideOf } from "./contents/inside";
 
@@ -48,7 +48,7 @@ function filesOf(pattern: string, type: string): readonly string[] {
 /** Objects of a YAML file of the project. URLs are not read. */
 const objectsOfFile = (file: string, owner: string): readonly (() => unknown)[] =>
   objectsIn(
-    () => decodeText(readFileSync(path.resolve(projectDirectory(), file))),
+    () => readLossy(path.resolve(projectDirectory(), file)),
     `${withoutUrlCredentials(file)} (${owner})`,
   );
 

@@ -1,8 +1,8 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import path from "node:path";
 import { FixableError } from "../../../config/base/fixableError";
 import { canonicalRoots } from "../../../config/model/network/trustedRoots";
-import { decodeText } from "../../../config/file/yamlText";
+import { readLossy } from "../../../config/base/text";
 import type { Sheet } from "./sheet";
 import { authenticationKeyOf, passphrasesOf, matchingPassphrase } from "../state/authentication";
 import type { StateSource } from "../state/backUp";
@@ -18,7 +18,7 @@ import { projectName } from "../../stack/project/pulumiFiles";
 async function identityIn(file: string, recipients: readonly string[]) {
   if (!existsSync(file)) return undefined;
   const { identityToRecipient } = await import("age-encryption");
-  for (const identity of await readIdentities(decodeText(readFileSync(file))).catch(() => [])) {
+  for (const identity of await readIdentities(readLossy(file)).catch(() => [])) {
     if (recipients.includes(await identityToRecipient(identity))) return identity;
   }
   return undefined;

@@ -1,5 +1,5 @@
 import { existsSync, statSync } from "node:fs";
-import { decodeText } from "../../../config/file/yamlText";
+import { decodeLossy } from "../../../config/base/text";
 import { tryParseJson } from "../../../config/base/json";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Terminal } from "../../base/terminal/terminal";
@@ -50,5 +50,5 @@ export async function readSheet(terminal: Terminal, file: string | undefined): P
       "give only the text of 'hybrid sheet'",
     );
   }
-  return parseSheet(decodeText(bytes), terminal.warn);
+  return parseSheet(decodeLossy(bytes), terminal.warn);
 }

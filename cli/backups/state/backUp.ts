@@ -9,7 +9,8 @@ import { sharedStackFileAt } from "../../../config/file/stackFile";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { StackContext } from "../../stack/context";
 import { projectFile, projectName, stackFileOf } from "../../stack/project/pulumiFiles";
-import { firstNames, readText } from "../../stack/texts";
+import { readLossy } from "../../../config/base/text";
+import { firstNames } from "../../stack/texts";
 import type { Archive } from "./archive";
 import { authenticated, passphrasesOf } from "./authentication";
 import { consistentState } from "./consistentState";
@@ -68,7 +69,7 @@ export function stackFiles(directory: string, stack: string, log: (line: string)
   const stackFile = path.join(directory, stackFileOf(directory, stack));
   const journal = [journalName(stack)].filter((name) => existsSync(path.join(directory, name)));
   const texts = [...existing, ...journal].map(
-    (name) => [name, readText(path.join(directory, name))] as const,
+    (name) => [name, readLossy(path.join(directory, name))] as const,
   );
   return {
     ...(existsSync(stackFile) && filesBeside(stackFile, log)),

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { shellWord } from "../../../config/base/shell";
-import { decodeText } from "../../../config/file/yamlText";
+import { decodeLossy } from "../../../config/base/text";
 import { replaceFile } from "../../../config/base/replaceFile";
 import { createFile } from "../../base/files/newFile";
 import { BackupError } from "../../stack/bucket/backupError";
@@ -88,7 +88,7 @@ export function writeKeys({ directory, terminal: { print: log } }: Place, sheet:
     readingsOf(bytes).includes(passphrase),
   );
   write(identityFile(directory), identity, (bytes) =>
-    decodeText(bytes).split(/\r?\n/).includes(identity),
+    decodeLossy(bytes).split(/\r?\n/).includes(identity),
   );
   replaceFile(sheetFile(directory, stack), formatSheet(sheet), privateMode);
 }

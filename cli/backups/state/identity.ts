@@ -2,7 +2,7 @@ import path from "node:path";
 import { messageOf } from "../../../config/base/messageOf";
 import { BackupError } from "../../stack/bucket/backupError";
 import { identityFile } from "../../stack/passphrase";
-import { readText } from "../../stack/texts";
+import { readLossy } from "../../../config/base/text";
 import { readIdentities } from "./encryption";
 
 /** The public key of the project's age identity. @throws BackupError if the file has no identity */
@@ -10,7 +10,7 @@ export async function recipientOf(directory: string): Promise<string> {
   const { identityToRecipient } = await import("age-encryption");
   const file = identityFile(directory);
   try {
-    const [identity = ""] = await readIdentities(readText(file));
+    const [identity = ""] = await readIdentities(readLossy(file));
     return await identityToRecipient(identity);
   } catch (error) {
     throw new BackupError(`${path.relative(directory, file)}: ${messageOf(error)}`);

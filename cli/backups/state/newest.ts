@@ -4,7 +4,7 @@ import type { StackContext } from "../../stack/context";
 import { identityFile } from "../../stack/passphrase";
 import { projectName } from "../../stack/project/pulumiFiles";
 import { creationOf } from "../../stack/state/generation";
-import { readText } from "../../stack/texts";
+import { readLossy } from "../../../config/base/text";
 import { readArchive } from "./archive";
 import { comparePositions, type Descent, digestOf, positionOf } from "./descent";
 import type { Destination } from "./destinations";
@@ -40,7 +40,7 @@ async function descentIn(
   { store }: Destination,
   { path }: StoredBackup,
 ): Promise<Descent> {
-  const identities = await readIdentities(readText(identityFile(directory)));
+  const identities = await readIdentities(readLossy(identityFile(directory)));
   const archive = readArchive(await decrypt(await store.download(path), identities));
   const state = parseState(archive.state);
   return { ...positionOf(state), parent: 0, digest: digestOf(state, archive) };

@@ -7,7 +7,7 @@ import { replaceFile } from "../../../config/base/replaceFile";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { StackContext } from "../../stack/context";
 import { stackFileOf } from "../../stack/project/pulumiFiles";
-import { readText } from "../../stack/texts";
+import { readLossy } from "../../../config/base/text";
 import type { Archive } from "./archive";
 
 /** Keys of a stack file that determine how its secrets are encrypted. */
@@ -24,7 +24,7 @@ function topLevelValues(name: string, text: string, keys: readonly string[]): re
 export function secretsProviderOf(directory: string, stack: string): string | undefined {
   const file = path.join(directory, stackFileOf(directory, stack));
   if (!existsSync(file)) return undefined;
-  const [provider] = topLevelValues(file, readText(file), ["secretsprovider"]);
+  const [provider] = topLevelValues(file, readLossy(file), ["secretsprovider"]);
   return typeof provider === "string" ? provider : undefined;
 }
 
@@ -46,7 +46,7 @@ export function restoreStackFile(
     log(`${name}: restored`);
     return;
   }
-  const current = readText(file);
+  const current = readLossy(file);
   if (current === text) return;
   const encryptionOf = (content: string): unknown => topLevelValues(name, content, encryptionKeys);
   if (!isDeepStrictEqual(encryptionOf(current), encryptionOf(text))) {

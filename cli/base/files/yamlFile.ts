@@ -2,13 +2,15 @@ import { visit } from "yaml";
 import { z } from "zod";
 import { isUnquoted, tagProblem } from "../../../config/file/changedValues";
 import { allowedValues } from "../../../config/problems/expectedValue";
+import { messageOf } from "../../../config/base/messageOf";
 import { nearest, nearestKey } from "../../../config/base/nearest";
 import { formatValue } from "../../../config/problems/problem";
 import { knownKeys } from "../../../config/sections/values/schemaTree";
 import { engineNumber, engineTimestamp } from "../../../config/file/unquotedValues";
 import { valueAtPath } from "../../../config/base/values";
 import { sizeError } from "../../../config/file/yamlLimits";
-import { decodeText, encodingErrors, parseYaml, type Path } from "../../../config/file/yamlText";
+import { decodeText } from "../../../config/base/text";
+import { parseYaml, type Path } from "../../../config/file/yamlText";
 
 /** The content of a YAML file. `problems` are syntax errors, one line each. */
 export interface YamlFile {
@@ -27,9 +29,12 @@ export function readYaml(bytes: Uint8Array): YamlFile {
   });
   const tooLarge = sizeError(bytes.length);
   if (tooLarge !== undefined) return failed(tooLarge);
-  const text = decodeText(Buffer.from(bytes)).replaceAll(/\r\n?/g, "\n");
-  const encoding = encodingErrors(text.replaceAll(/(^|[ \t])#.*/gm, ""));
-  if (encoding.length > 0) return failed(...encoding);
+  let text: string;
+  try {
+    text = decodeText(Buffer.from(bytes), { ignoresComments: true }).replaceAll(/\r\n?/g, "\n");
+  } catch (error) {
+    return failed(messageOf(error));
+  }
   const { document, errors, duplicates, lineOf, lineOfNode } = parseYaml(text);
   if (errors.length > 0) return failed(...errors);
   const tags: string[] = [];

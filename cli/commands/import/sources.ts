@@ -5,7 +5,7 @@ import path from "node:path";
 import { messageOf } from "../../../config/base/messageOf";
 import { staysInside } from "../../../config/file/projectFile";
 import { formatCount, yamlLimits } from "../../../config/file/yamlLimits";
-import { decodeText, encodingErrors } from "../../../config/file/yamlText";
+import { decodeText } from "../../../config/base/text";
 import { UsageError } from "../../base/command/exitCodes";
 import { parseVariables, type Variables, withoutUnset, withTilde } from "./variables";
 
@@ -67,10 +67,12 @@ export class Sources {
 
   /** @throws UsageError */
   public text(file: string): string {
-    const text = decodeText(this.bytes(file)).replaceAll(/\r\n?/g, "\n");
-    const [encoding] = encodingErrors(text.replaceAll(/(^|[ \t])#.*/gm, ""));
-    if (encoding !== undefined) throw new UsageError(`${shown(file)}: ${encoding}`);
-    return text;
+    const bytes = this.bytes(file);
+    try {
+      return decodeText(bytes, { ignoresComments: true }).replaceAll(/\r\n?/g, "\n");
+    } catch (error) {
+      throw new UsageError(`${shown(file)}: ${messageOf(error)}`);
+    }
   }
 
   public variables(file: string, outer?: Variables): Variables {

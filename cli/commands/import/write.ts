@@ -5,7 +5,7 @@ import { projectDirectory } from "../../../config/base/root";
 import { readParsedStack, readStackFile } from "../../../config/file/stackFile";
 import type { ParsedStackFile } from "../../../config/file/parsedStackFile";
 import { textOrEmpty, valueAt } from "../../../config/base/values";
-import { isMisdecoded } from "../../../config/file/yamlText";
+import { isMisdecoded } from "../../../config/base/text";
 import { features } from "../../../features";
 import { UsageError } from "../../base/command/exitCodes";
 import { rewriteFile } from "../../base/files/newFile";

@@ -1,10 +1,8 @@
-import { readFileSync } from "node:fs";
 import { isMap, parseDocument } from "yaml";
 import { withoutDeployment } from "../../../config/checks/common/judgeFindings";
 import { neededCoreSecrets } from "../../../config/model/cluster/neededSecrets";
 import { parseSettings } from "../../../config/stackSettings";
 import { valueAt } from "../../../config/base/values";
-import { decodeText } from "../../../config/file/yamlText";
 import { features } from "../../../features";
 import { urlSecrets } from "../../../features/monitoring/schema";
 import type { Interview } from "../../deploy/interview/interview";
@@ -27,8 +25,6 @@ const questionOf: Readonly<Record<string, QuestionKey>> = {
   [urlSecrets.ntfy]: "ntfyUrlFile",
   [urlSecrets.heartbeat]: "heartbeatUrlFile",
 };
-
-export const textOfFile = (file: string): string => decodeText(readFileSync(file));
 
 /** The question for each secret that a stack file needs. @throws ConfigError if it is invalid */
 export function secretQuestions(

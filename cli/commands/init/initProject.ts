@@ -21,7 +21,8 @@ import { proxmoxHosts } from "../../health/doctor/proxmoxHosts";
 import { extended, type StackContext } from "../../stack/context";
 import { generateSealingKeys } from "../../stack/project/sealingKeys";
 import { labStack, mayBeDeployed } from "../../stack/selectStack";
-import { secretQuestions, textOfFile, withSecrets } from "./adopt";
+import { readLossy } from "../../../config/base/text";
+import { secretQuestions, withSecrets } from "./adopt";
 import { askAlerts } from "./alerts";
 import { applyTrialOptions, askCluster } from "./askCluster";
 import { askBackup } from "./backup";
@@ -257,7 +258,7 @@ async function resume(request: InitRequest, draft: Draft): Promise<void> {
   const interview = new Interview(request, draft);
   // An adopted file has no shape.
   const hasOwnSalt =
-    isWritten && textOfFile(stackPath(directory, stack)).includes(draft.cipher.encryptionSalt);
+    isWritten && readLossy(stackPath(directory, stack)).includes(draft.cipher.encryptionSalt);
   if (hasOwnSalt && draft.recall("shape") === undefined)
     return createStack(request, await openProject(interview, request), draft);
   const document = new StackDocument(await askShape(interview));
@@ -288,7 +289,7 @@ function completeProject(request: InitRequest, stack: string): void {
 async function adopt(request: InitRequest, stack: string): Promise<void> {
   const { directory, dialog, env, interruption } = request;
   const file = stackPath(directory, stack);
-  const text = textOfFile(file);
+  const text = readLossy(file);
   const asked = secretQuestions(text, stack, directory);
   if (!unfinishedStacks(directory).includes(stack))
     new Interview(request).require([...asked.values()]);
@@ -305,7 +306,7 @@ async function adopt(request: InitRequest, stack: string): Promise<void> {
   draft.remember("stack", stack);
   const complete = await withSecrets(new Interview(request, draft), text, asked, draft);
   interruption.throwIfAborted();
-  if (textOfFile(file) !== text)
+  if (readLossy(file) !== text)
     throw new FixableError(
       `${stackFileOf(stack)}: changed during this run`,
       "run the command again",
@@ -324,7 +325,7 @@ function isHandwritten(request: InitRequest, stack: string): boolean {
   return (
     stack !== labStack &&
     isTaken(file) &&
-    !mayBeDeployed(textOfFile(file)) &&
+    !mayBeDeployed(readLossy(file)) &&
     givenKeys(request).every(isOfSecrets)
   );
 }

@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import { decodeText } from "../../../config/file/yamlText";
+import { decodeLossy } from "../../../config/base/text";
 import { exitCodes } from "../../base/command/exitCodes";
 import type { Terminal } from "../../base/terminal/terminal";
 import { applyOverrides, isRefused, readOverrides } from "../../deploy/guard/overrides";
@@ -42,10 +42,10 @@ export async function run({ args, options, terminal, now }: Invocation<Options>)
   const [file = ""] = args;
   const { overrides, savedPlan, summary: summaryFile, json } = options;
   const today = now.toISOString();
-  const plan = await load(terminal, file, (content) => readPlan(decodeText(content)));
+  const plan = await load(terminal, file, (content) => readPlan(decodeLossy(content)));
   if (savedPlan !== undefined) {
     await load(terminal, savedPlan, (content) => {
-      requireSamePreview(decodeText(content), plan);
+      requireSamePreview(decodeLossy(content), plan);
     });
   }
   const accepted = overrides === undefined ? [] : await load(terminal, overrides, readOverrides);

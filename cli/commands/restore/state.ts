@@ -1,9 +1,9 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { FixableError } from "../../../config/base/fixableError";
 import { messageOf } from "../../../config/base/messageOf";
 import { type PulumiError, withFix } from "../../../config/base/pulumi/error";
 import { type ExportedState, isEmpty, parseState } from "../../../config/base/pulumi/state";
-import { decodeText } from "../../../config/file/yamlText";
+import { readLossy } from "../../../config/base/text";
 import { readJournal } from "../../backups/loss/journal";
 import { sheetAccess } from "../../backups/sheet/access";
 import { storedSheet } from "../../backups/sheet/sheet";
@@ -90,7 +90,7 @@ async function restoreMissingState(invocation: RestoreInvocation): Promise<void>
     invocation,
     await stackSettings(directory, stack, "restore"),
   );
-  const identities = await readIdentities(decodeText(readFileSync(file)));
+  const identities = await readIdentities(readLossy(file));
   const request = { stack, identities, keys, at: maximumTime };
   if (!hasState) {
     await restoreState(invocation, {

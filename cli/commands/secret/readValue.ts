@@ -1,6 +1,6 @@
 import { messageOf } from "../../../config/base/messageOf";
 import { type SecretSpec, smtpPasswordKey } from "../../../config/base/secrets/coreSecrets";
-import { exactText } from "../../../config/file/yamlText";
+import { decodeText } from "../../../config/base/text";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Terminal } from "../../base/terminal/terminal";
 import type { Invocation } from "../../stack/command";
@@ -14,12 +14,14 @@ async function fromFile(terminal: Terminal, file: string, key: string): Promise<
   });
   if (bytes === undefined)
     throw new UsageError(`${key}: expected at most 1 MiB, got more`, "give only the secret");
-  const text = exactText(bytes);
-  if (text !== undefined) return text;
-  throw new UsageError(
-    `${key}: expected a text in UTF-8, got binary data or another encoding from ${file === "-" ? "standard input" : file}`,
-    "save it as UTF-8. Encode binary data, for example with base64",
-  );
+  try {
+    return decodeText(bytes);
+  } catch {
+    throw new UsageError(
+      `${key}: expected a text in UTF-8, got binary data or another encoding from ${file === "-" ? "standard input" : file}`,
+      "save it as UTF-8. Encode binary data, for example with base64",
+    );
+  }
 }
 
 /** The prompt ends at the first line end of a pasted text, drops tabs, and replaces bytes that are not UTF-8. */

@@ -1,7 +1,7 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { messageOf } from "../../../config/base/messageOf";
 import { recoveryVariable } from "../../../config/base/pulumi/recoveryRun";
-import { decodeText } from "../../../config/file/yamlText";
+import { readLossy } from "../../../config/base/text";
 import { readIdentities } from "../../backups/state/encryption";
 import { restoreAccess, restoreState } from "../../backups/state/restore";
 import { packageNotes } from "../../backups/state/restoreProject";
@@ -45,11 +45,9 @@ export async function run(invocation: StateRestore): Promise<number> {
     problems,
   );
   if (!(at instanceof Date)) throw new BackupError(at.problem);
-  const identities = await readIdentities(decodeText(readFileSync(identity))).catch(
-    (error: unknown) => {
-      throw new BackupError(`${identity}: ${messageOf(error)}`);
-    },
-  );
+  const identities = await readIdentities(readLossy(identity)).catch((error: unknown) => {
+    throw new BackupError(`${identity}: ${messageOf(error)}`);
+  });
   const { ofSheet, ...access } = await restoreAccess(invocation, settings);
   const written = await restoreState(invocation, {
     ...access,

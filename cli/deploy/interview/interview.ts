@@ -1,6 +1,5 @@
-import { readFileSync } from "node:fs";
 import { formatValue } from "../../../config/problems/problem";
-import { decodeText, isMisdecoded } from "../../../config/file/yamlText";
+import { isMisdecoded, readLossy } from "../../../config/base/text";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Choice, Dialog, Prompts } from "../../base/terminal/dialog";
 import { UnavailableError } from "../../base/unavailableError";
@@ -42,7 +41,7 @@ interface Candidate {
 
 function secretIn(key: QuestionKey, file: string): string {
   try {
-    return decodeText(readFileSync(file === "-" ? 0 : file));
+    return readLossy(file === "-" ? 0 : file);
   } catch (error) {
     // The value may be the secret itself.
     const { code = "" } = error as NodeJS.ErrnoException;

@@ -14,11 +14,11 @@ import {
   withMissingSettings,
 } from "../../stack/project/npmrc";
 import { projectFiles } from "../../stack/project/templates";
-import { readText } from "../../stack/texts";
+import { readLossy } from "../../../config/base/text";
 
 /** YAML includes JSON, so this reads `package.json` too. */
 const valueIn = (file: string, key: string): unknown =>
-  existsSync(file) ? parseYaml(readText(file)).document.get(key) : undefined;
+  existsSync(file) ? parseYaml(readLossy(file)).document.get(key) : undefined;
 
 /** The folder in which npm has installed the package, or the project around the working directory. */
 export function findProject(typedIn: string): string {
@@ -62,7 +62,7 @@ function todoFor(directory: string, name: string, wanted: string): readonly stri
         ];
   }
   const file = path.join(directory, name);
-  const text = existsSync(file) ? readText(file).replaceAll("\r\n", "\n") : "";
+  const text = existsSync(file) ? readLossy(file).replaceAll("\r\n", "\n") : "";
   if (name === ".gitignore") {
     const present = text.split("\n").map((line) => line.trim());
     const lacking = wanted
@@ -102,7 +102,7 @@ export function writeProjectFiles(directory: string): Written {
 /** Generates the age identity, unless the backups have a recipient, and writes `backup.yaml`, unless it exists. */
 export async function writeBackupSettings(directory: string): Promise<void> {
   const file = path.join(directory, "backup.yaml");
-  if (existsSync(file) && /^[^#\n]*age1/m.test(readText(file))) return;
+  if (existsSync(file) && /^[^#\n]*age1/m.test(readLossy(file))) return;
   const recipient = await ensureIdentity(directory);
   const remote = `remote: ${JSON.stringify(localRemote(directory))}`;
   const lines = [

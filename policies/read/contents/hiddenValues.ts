@@ -1,10 +1,9 @@
-import { readFileSync } from "node:fs";
 import path from "node:path";
 import { unknownValue } from "../../../config/base/pulumi/engineValues";
 import { RenderError } from "../../../config/base/render/errors";
 import { projectDirectory } from "../../../config/base/root";
 import { isRecord } from "../../../config/base/values";
-import { decodeText } from "../../../config/file/yamlText";
+import { readLossy } from "../../../config/base/text";
 import { isAsset, isSecret, mapChildren, type RawInputs } from "../../engine/rawInputs";
 
 /* Helm gets no secret, and cannot get an unknown value. */
@@ -21,7 +20,7 @@ export function textOfAsset({ text, path: file }: RawInputs, at: string): string
   if (typeof text === "string") return text;
   if (typeof file !== "string") throw new RenderError(`${at} is remote, secret or unknown`);
   try {
-    return decodeText(readFileSync(path.resolve(projectDirectory(), file)));
+    return readLossy(path.resolve(projectDirectory(), file));
   } catch {
     throw new RenderError(`the file of ${at} is unreadable`);
   }

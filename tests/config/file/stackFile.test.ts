@@ -39,6 +39,11 @@ describe("readStackFile", () => {
     );
   });
 
+  it("decodes the line ends of old Macs", () => {
+    writeFileSync(path.join(root, "Pulumi.prod.yaml"), "config:\r  hybrid:a: b\r");
+    expect(readStackFile(root, "prod")).toBe("config:\n  hybrid:a: b\n");
+  });
+
   it("rejects Latin-1 in a comment, as the engine does", () => {
     writeFileSync(path.join(root, "Pulumi.prod.yaml"), "config: {}\n# größe\n", "latin1");
     expect(() => readStackFile(root, "prod")).toThrow("line 2: expected UTF-8");

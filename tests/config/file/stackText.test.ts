@@ -2,7 +2,7 @@ import { stringify } from "yaml";
 import { ConfigError } from "../../../config/problems/configError";
 import { parseSettings } from "../../../config/stackSettings";
 import { parseStackFile } from "../../../config/file/stackText";
-import { decodeText } from "../../../config/file/yamlText";
+import { decodeText } from "../../../config/base/text";
 import { settingsInput } from "../../support/settings";
 
 const config = (lines: string): unknown => parseStackFile(`config:\n${lines}`).config;
@@ -19,10 +19,6 @@ const stackFile = (sections: Readonly<Record<string, unknown>> = {}): string =>
       ]),
     ),
   });
-
-it("decodes the line ends of old Macs", () => {
-  expect(decodeText(Buffer.from("config:\r  hybrid:a: b\r"))).toBe("config:\n  hybrid:a: b\n");
-});
 
 describe("parseStackFile", () => {
   it.each([
