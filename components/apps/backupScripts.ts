@@ -35,65 +35,25 @@ export const listScript = listSnapshotsScript(
  * prints the lines of the snapshot's index for files in the volume. `source_of` prints the volume's directory in the
  * snapshot: a copy, if the whole volume is a data directory. `has_files` also succeeds for a path that it cannot read.
  */
-const readIndex = `
-set -eu
-${downloads}
-refuse() { echo "$1"; exit ${refusalCode}; }
-[ "$SNAPSHOT" != latest ] || export RESTIC_HOST=${snapshotHosts.backup}
-restic ls --no-lock --json "$SNAPSHOT" ${volumeDirectory} ${copyDirectory} >/tmp/top
-SNAPSHOT=$(head -n 1 /tmp/top | jq -er .id)
-saved_as() { jq -r --arg path "$1" 'select(.path == $path) | "\\(.uid):\\(.gid) \\(.mode)"' /tmp/top; }
-is_saved() {
-  found=$(saved_as "$1") && [ -n "$(saved_as ${volumeDirectory})" ] || refuse "The backup has no volumes"
-  [ -z "$found" ] || return 0
-  [ -z "\${REQUIRED:-}" ] || refuse "The backup lacks the volume \${1##*/}"
-  echo "The volume \${1##*/} is newer than the backup, and stays as it is"
-  return 1
-}
-: >/tmp/index
-[ -z "$(saved_as ${copyDirectory}/index)" ] ||
-  restic dump --no-lock "$SNAPSHOT" ${copyDirectory}/index >/tmp/index
-copies_in() { grep "^[^ ]* $1/" /tmp/index || [ $? = 1 ]; }
-source_of() { sed -n "s,^\\([^ ]*\\) $1\\$,${copyDirectory}/\\1/\${1##*/},p" /tmp/index | grep . || echo "$1"; }
-exists() { [ -e "$1" ] || [ -L "$1" ]; }
-has_files() {
-  exists "$1" && [ -n "$(find "$1" -name lost+found -prune -o -name ${marksDirectory} -prune -o ! -type d ! -name ${restoreMarker} -print 2>&1 | head -n 1)" ]
-}
-`;
+const readIndex = `\n${scriptFile(__dirname, "readIndex.sh", {
+  DOWNLOADS: downloads,
+  REFUSAL_CODE: refusalCode,
+  BACKUP_HOST: snapshotHosts.backup,
+  VOLUME_DIRECTORY: volumeDirectory,
+  COPY_DIRECTORY: copyDirectory,
+  MARKS_DIRECTORY: marksDirectory,
+  RESTORE_MARKER: restoreMarker,
+})}`;
 
 /**
  * `$SKIPS` has the `skipPatterns` of what a restore does not touch in a share. `list_skips` writes them to /tmp/skips,
  * with each parent that is no directory in the snapshot: restic would delete it with all that it has. `unskipped`
  * filters lines of the index. `missing_in <target>` prints the paths of /tmp/plan that do not exist, relative to the volume.
  */
-const start = `${readIndex}
-list_skips() {
-  printf '%s\\n' "\${SKIPS:-}" | tee /tmp/skips >/tmp/patterns
-  while IFS= read -r parent; do
-    while parent=\${parent%/*}; [ -n "\${parent#!}" ]; do
-      plain=$(printf %s "$parent" | sed -E 's/\\[(.)]|\\\\(.)/\\1\\2/g')
-      [ -d "$volume$plain" ] || continue
-      restic ls --no-lock --json "$SNAPSHOT" "$source$plain" </dev/null >/tmp/parent
-      [ "$(jq -r --arg path "$source$plain" 'select(.path == $path).type' /tmp/parent)" != dir ] || break
-      printf '%s\\n' "$parent" >>/tmp/skips
-    done
-  done </tmp/patterns
-}
-unskipped() {
-  while IFS= read -r line; do
-    kept=$line
-    while IFS= read -r skip; do
-      [ -z "$skip" ] || case \${line#* }/ in "$volume"\${skip#!}/*) case $skip in '!'*) kept=$line ;; *) kept= ;; esac ;; esac
-    done </tmp/skips
-    [ -z "$kept" ] || printf '%s\\n' "$kept"
-  done
-}
-${literal}
-missing_in() {
-  sed -nE 's, with size [0-9.]+ [KMGTi]*B$,,; s,^restored +/,/,p' /tmp/plan | while IFS= read -r item; do
-    exists "$1$item" || printf '%s\\n' "\${1#"$volume"}$item"
-  done
-}`;
+const start = scriptFile(__dirname, "restoreSkips.sh", {
+  READ_INDEX: readIndex,
+  LITERAL: literal,
+}).trimEnd();
 
 /** Volume by volume: restic fails for a mount point that belongs to another user. */
 const forEachVolume = (commands: string): string => `
@@ -255,49 +215,16 @@ const refuseFiles = `${findDifferences}
  * before its content, so the next attempt overwrites all files of the first two modes, or else deletes those listed.
  * Since another restore's marker, an application may have changed those files.
  */
-const markVolume = `marker=$volume/${restoreMarker} earlier= restore=\${RESTORE:-manual}
-  [ ! -e "$marker" ] || earlier=$(head -n 1 "$marker")
-  if [ -n "\${ONLY_EMPTY:-}" ] && [ ! -e "$marker" ] && has_files "$volume"; then
-    ${refuseFiles}
-  fi
-  if [ "$OVERWRITE" != always ] && [ -n "$earlier" ] && [ "\${earlier%% *}" != "$restore" ]; then
-    rm "$marker"
-    refuse "An earlier restore may have left half-written files in the volume \${volume##*/}. Fix: restore it with --replace, or repeat the command to keep them"
-  fi
-  set --
-  ${optionsForSkips}
-  case "$OVERWRITE $earlier" in
-    always*)
-      mode=replace
-      set -- "$@" --delete
-      ${keepMountPoints}
-      echo "$restore $SNAPSHOT $mode" | dd of="$marker" conv=fsync 2>/dev/null ||
-        echo "The top of the volume \${volume##*/} is not writable, so it gets no marker"
-      ${forEachLeftover('rm -rf "$entry"')} ;;
-    *" $SNAPSHOT fill" | *" $SNAPSHOT replace") mode=fill ;;
-    *" replace") refuse "The restore of another backup has replaced a part of the volume \${volume##*/}. Fix: add --replace" ;;
-    *)
-      [ -z "$earlier" ] || tail -n +2 "$marker" | while IFS= read -r item; do
-        [ -d "$volume$item" ] || printf '%s\\0' "$volume$item"
-      done | xargs -0 -r rm -f
-      mode=fill
-      if has_files "$volume"; then
-        mode=keep
-        set -- "$@" --overwrite never
-        ${keepFiles}
-      fi
-      echo "$restore $SNAPSHOT $mode" >/tmp/marker
-      ${plan(`${ofVolume} "$@"`)}
-      missing_in "$volume" >>/tmp/marker
-      while IFS= read -r line; do
-        file=\${line#* }
-        ! has_files "$file" || continue
-        ${plan(ofCopy)}
-        missing_in "\${file%/*}" >>/tmp/marker
-      done </tmp/copies
-      dd if=/tmp/marker of="$marker" conv=fsync 2>/dev/null ||
-        refuse "The top of the volume \${volume##*/} is full, or not writable" ;;
-  esac`;
+const markVolume = scriptFile(__dirname, "markVolume.sh", {
+  RESTORE_MARKER: restoreMarker,
+  REFUSE_FILES: refuseFiles,
+  OPTIONS_FOR_SKIPS: optionsForSkips,
+  KEEP_MOUNT_POINTS: keepMountPoints,
+  REMOVE_LEFTOVERS: forEachLeftover('rm -rf "$entry"'),
+  KEEP_FILES: keepFiles,
+  PLAN_VOLUME: plan(`${ofVolume} "$@"`),
+  PLAN_COPY: plan(ofCopy),
+}).trimEnd();
 
 /** The originals still exist in a volume whose snapshot has only copies. */
 const placeCopies = (download: string): string => `while IFS= read -r line; do

@@ -1,3 +1,5 @@
+import { scriptFile } from "../../config/base/kubernetes/scriptFile";
+
 /*
  * restic has one exit code for damage and for a failed request. Its commands `snapshots` and `repair` even continue
  * after one, as if the file did not exist. But it reports each request that has failed after all retries.
@@ -33,32 +35,7 @@ hasFailed || /^$|^restic repair |^The repository |^Damaged pack|^Use .restic/ { 
  * failed request in the file `unreadable`. While it exists, they fail at once, so no later command can delete.
  * `restic.log` has the errors of the last command, and `is_damaged` tells whether they prove damage.
  */
-export const bucketGuard = `
-cat >watch.awk <<'END'${watchProgram}
-END
-unreadable() { [ -e unreadable ] || echo "$1" >unreadable; return ${bucketFailed}; }
-restic() {
-  local status=0 pid
-  [ ! -e unreadable ] || return ${bucketFailed}
-  [ -p restic.pipe ] || mkfifo restic.pipe
-  : >restic.log
-  env restic "$@" 2>restic.pipe &
-  pid=$!
-  awk -v pid=$pid -f watch.awk <restic.pipe >&2 || unreadable "the errors of restic were not read" || true
-  wait $pid || status=$?
-  [ ! -e unreadable ] || return ${bucketFailed}
-  return $status
-}
-# rclone only logs that it cannot read the time of a file, and takes the present.
-rclone() {
-  [ ! -e unreadable ] || return ${bucketFailed}
-  env rclone --timeout=20s --low-level-retries=3 "$@" 2>rclone.log && ! grep -q 'Failed to' rclone.log || unreadable "$(tail -n 1 rclone.log)"
-}
-is_damaged() {
-  [ ! -e unreadable ] && grep -qE 'repository contains errors|config or key .* is damaged|invalid data returned' restic.log
-}
-report_bucket() {
-  [ ! -e unreadable ] || echo "The bucket \${FOLDER_URL#s3:} has failed a request, which is no damage: $(cat unreadable)"
-}
-trap report_bucket EXIT
-`;
+export const bucketGuard = `\n${scriptFile(__dirname, "bucketGuard.sh", {
+  WATCH_PROGRAM: watchProgram,
+  BUCKET_FAILED: bucketFailed,
+})}`;

@@ -2,6 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { jobs } from "../../catalog/containers";
 import { images } from "../../catalog/images";
 import { resourcesOf } from "../../catalog/values";
+import { scriptFile } from "../../config/base/kubernetes/scriptFile";
 import { backupFolder } from "../../config/model/backups/destination";
 import {
   objectsJob,
@@ -34,34 +35,17 @@ const metadata = { name: objectsJob, namespace: backupNamespace };
 const labels = { "app.kubernetes.io/name": "object-backups" };
 
 /** For bash. A kind that the cluster lacks gives 404, and the namespace of a removed tenant 403. */
-const script = `set -euo pipefail
-shopt -s inherit_errexit
-account=/var/run/secrets/kubernetes.io/serviceaccount
-answer=/run/answer/json
-get() {
-  local status
-  status=$(curl -sS -m 120 --retry 5 --retry-connrefused --cacert $account/ca.crt -o $answer -w '%{http_code}' \\
-    -H @<(echo "Authorization: Bearer $(<$account/token)") \\
-    "https://$KUBERNETES_SERVICE_HOST:$KUBERNETES_SERVICE_PORT$1?pretty=false")
-  case $status in
-    200) tr -d '\\n' <$answer; echo ;;
-    404 | "\${2:-404}") echo '{}' ;;
-    *) echo "$1: HTTP $status" >&2; return 1 ;;
-  esac
-}
-tenants=$(get ${storagePaths.namespaces} | jq -r '.items[].metadata | select(.labels["${tenantLabel}"]).name')
-versions=$(get /apis | jq -c '.groups | map({(.name): "/apis/\\(.preferredVersion.groupVersion)"}) | add + {"": "/api/v1"}')
-kinds=$(get /apis/${rbacGroup}/v1/clusterroles/${tenantObjectsRole} |
-  jq -r --argjson versions "$versions" '.rules[]? | ($versions[.apiGroups[]] | strings) + "/namespaces/@/" + .resources[]')
-cd ${work}
-get ${storagePaths.namespaces} | jq -r '.items[].metadata | select(.name == "kube-system").uid' >${sourceFile}
-{
-  for path in ${Object.values(storagePaths).join(" ")}; do echo $path; get $path; done
-  for tenant in $tenants; do
-    for path in \${kinds//@/$tenant}; do echo "$path"; get "$path" 403; done
-  done
-} | gzip | age --encrypt -r ${derivedRecipient} -o sealed.part
-mv sealed.part "$(date -u +%Y-%m-%dT%H-%M-%SZ)${objectsSuffix}"`;
+const script = scriptFile(__dirname, "objects.sh", {
+  NAMESPACES_PATH: storagePaths.namespaces,
+  TENANT_LABEL: tenantLabel,
+  RBAC_GROUP: rbacGroup,
+  TENANT_OBJECTS_ROLE: tenantObjectsRole,
+  WORK: work,
+  SOURCE_FILE: sourceFile,
+  STORAGE_PATHS: Object.values(storagePaths).join(" "),
+  DERIVED_RECIPIENT: derivedRecipient,
+  OBJECTS_SUFFIX: objectsSuffix,
+}).trimEnd();
 
 function cronJob(settings: Settings, bucket: BucketSettings): PlannedObject {
   const resources = resourcesOf(jobs.claimSearch);

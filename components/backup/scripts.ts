@@ -24,34 +24,14 @@ export const faultsFile = "/tmp/faults";
 export const allRepositories = "*";
 
 /** The start of each script. */
-export const besideServer = `
-set -euo pipefail
-cd /tmp
-export PATH="${toolDirectory}:$PATH" RESTIC_CACHE_DIR=/tmp/cache TZ=UTC
-if [ -n "\${BUCKET_ROOTS:-}" ]; then
-  printf %s "$BUCKET_ROOTS" >roots.pem
-  export RCLONE_CA_CERT=/tmp/roots.pem RESTIC_CACERT=/tmp/roots.pem
-fi
-${credentialFunctions}${bucketGuard}
-use() { folder=$FOLDER/$1; export RESTIC_REPOSITORY="$FOLDER_URL/$1" RESTIC_PASSWORD="$2"; }
-use_repository() { use "${repositoriesFolder}/$1" "$(password_of "$1")"; }
-${oldRepositoryFunctions.use}
-names_in() {
-  rclone lsf --dirs-only --dir-slash=false "$1" |
-    awk -v only="\${REPOSITORY:-}" '/^[a-z0-9][a-z0-9.-]*$/ && (only == "" || only == $0)'
-}
-repositories() { names_in "$FOLDER/${repositoriesFolder}"; }
-${oldRepositoryFunctions.names}
-# restic takes any 404 for a folder without a repository. A listing must confirm it.
-open_repository() {
-  local status=0 files
-  restic cat config --no-lock >/dev/null || status=$?
-  [ $status = 10 ] || return $status
-  files=$(rclone lsf --files-only "$folder/") || return
-  echo "$files" | grep -qx config || return 10
-  unreadable "$folder/config is listed, but was not found"
-}
-`;
+export const besideServer = `\n${scriptFile(__dirname, "besideServer.sh", {
+  TOOL_DIRECTORY: toolDirectory,
+  CREDENTIAL_FUNCTIONS: credentialFunctions,
+  BUCKET_GUARD: bucketGuard,
+  REPOSITORIES_FOLDER: repositoriesFolder,
+  USE_OLD_REPOSITORY: oldRepositoryFunctions.use,
+  OLD_REPOSITORIES: oldRepositoryFunctions.names,
+})}`;
 
 /** A file records the last intact part, so a damaged part fails every run until it is repaired. */
 const verifyPart = (parts: number): string => `records=$FOLDER/${verifiedFolder}
@@ -113,36 +93,7 @@ locked() {
  * content, or a surplus `key`. Such a key or a damaged index hides all other damage. `damage unread` stands for packs that
  * no index has, such as a damaged one whose deletion was interrupted. restic reads them only after it has rebuilt the index.
  */
-export const findDamageScript = `${inRepair}
-# Of two runs of 'restic init' at once, each leaves a key. One is surplus only if another reads all backups.
-surplus_keys() {
-  local key surplus= reads=
-  for key in $(rclone lsf "$folder/keys/"); do
-    if restic check --no-lock --key-hint "$key" >/dev/null; then reads=1
-    elif grep -q "config or key $key is damaged" restic.log; then surplus="$surplus $key"
-    fi
-  done
-  [ -n "$reads" ] && [ -n "$surplus" ] && [ ! -e unreadable ] && printf 'damage key %s\\n' $surplus
-}
-# 'restic init' refuses a folder with the key of a run that ended before its config. Such a key opens nothing.
-lone_keys() { rclone lsf -R --files-only "$folder/" >files && ! grep -qv ^keys/ files && sed 's|^keys/|damage key |' files | grep .; }
-open_repository || { [ $? = 10 ] && lone_keys && exit; is_damaged && surplus_keys && exit; gives_up; }
-# Beside a missing or truncated pack, only --verbose reports the packs that no index has.
-restic check --no-lock --read-data --verbose |
-  awk '/: not referenced in any index$/ { print >"unread"; next } { print; fflush() }' && exit
-is_damaged
-mv restic.log check.log
-restic snapshots --no-lock --json >/dev/null
-echo "damage found"
-[ ! -e unread ] || echo "damage unread"
-awk '
-  function found(kind, id) { gsub(/[":]/, "", id); if (!seen[id]++ && length(id) == 64) print "damage", kind, id }
-  /^pack [0-9a-f]+: does not exist/ { found("missing", $2) }
-  /^pack [0-9a-f]+: unexpected file size/ { found("truncated", $2) }
-  /^restic repair packs / { for (word = 4; word <= NF; word++) found("pack", $word) }
-  /^error: error loading index / { found("index", $5) }
-  /^Ignoring "/ { found("snapshot", $2) }' check.log restic.log
-`;
+export const findDamageScript = scriptFile(__dirname, "findDamage.sh", { IN_REPAIR: inRepair });
 
 /**
  * Drops the damaged files whose ids are in KEYS, SNAPSHOTS, PACKS and TRUNCATED, so that the next backup uploads their

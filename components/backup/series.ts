@@ -1,3 +1,4 @@
+import { scriptFile } from "../../config/base/kubernetes/scriptFile";
 import { listSnapshotsScript, openRepository, retryLock } from "./client";
 
 /** Data of which each item has snapshots of its own, with its own path. The kind is the `host` of these snapshots. */
@@ -23,32 +24,12 @@ export const failedRun = "failed";
  * restic saves a snapshot even if it cannot read some files, and a client cannot change it afterwards. So
  * `record_failure` adds an empty snapshot of the same path, the last option. Its time keeps it from being `latest`.
  */
-const snapshotFunctions = `
-disks=
-random_id() { cat /proc/sys/kernel/random/uuid; }
-add_disk() { disks="$disks,${snapshotTags.disk}$1:$(echo "\${2:-$(random_id)}" | sha256sum | cut -c 1-16)"; }
-file_system() {
-  case $(stat -f -c %T "$1") in
-    xfs) lsattr -dv "$1" | grep -oE '^[0-9]+' || random_id ;;
-    nfs) ;;
-    *) stat -f -c %i "$1" ;;
-  esac
-}
-add_volume() {
-  [ -n "$(find "$1" -mindepth 1 -maxdepth 1 ! -name lost+found | head -n 1)" ] || return 0
-  add_disk "\${1##*/}" "$(stat -c %i "$1"; file_system "$1"; echo "\${TAGS:-}" | tr , '\\n' | awk '/^uid=/'; printf %s "\${2:-}")"
-}
-record_failure() {
-  echo | restic backup ${retryLock} --quiet --stdin --stdin-filename "$saved_path" --host ${failedRun} --tag "$run,${failedRun}" --time '2000-01-01 00:00:00'
-}
-take_snapshot() {
-  run=${snapshotTags.run}$(random_id) code=0
-  restic backup ${retryLock} --tag "$run$disks" "$@" || code=$?
-  for saved_path; do :; done
-  [ $code != 3 ] || record_failure
-  return $code
-}
-`;
+const snapshotFunctions = `\n${scriptFile(__dirname, "snapshotFunctions.sh", {
+  DISK_TAG: snapshotTags.disk,
+  RETRY_LOCK: retryLock,
+  FAILED_RUN: failedRun,
+  RUN_TAG: snapshotTags.run,
+})}`;
 
 /** Takes a snapshot with the host `$SERIES`, and the tags `$TAGS`. */
 export const takeSeriesSnapshot = `take_snapshot --host "$SERIES" \${TAGS:+--tag "$TAGS"}`;

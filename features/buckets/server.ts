@@ -1,5 +1,6 @@
 import { type ContainerSize, size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
+import { scriptFile } from "../../config/base/kubernetes/scriptFile";
 import type { PlannedObject } from "../../config/model/features/plan";
 import { containerSecurity, nonRootPod } from "../../config/base/kubernetes/containerSecurity";
 import { deploymentObject, kubernetesObject } from "../../config/base/kubernetes/object";
@@ -90,45 +91,16 @@ export const shellInServer = (commands: string): readonly string[] => {
  * SeaweedFS has quotas only for single buckets. It also deletes the policy of each tenant's bucket that has no `Bucket`,
  * or whose tenant is not in that list: Crossplane runs nothing at a deletion. Only the answer 404 of the API server counts.
  */
-const keeperScript = String.raw`trap exit TERM
-shell() { ${weedShell}; }
-status() { curl -sS -m 20 -o /dev/null -w '%{http_code}' -K - "$@"; }
-policy() {
-  echo "user = ${keeperName}:$WEED_JWT_FILER_SIGNING_KEY" | status -X "$1" --aws-sigv4 aws:amz:us-east-1:s3 \
-    -H "x-amz-content-sha256: UNSIGNED-PAYLOAD" "http://127.0.0.1:${port}/$2?policy="
-}
-declared() {
-  case " $QUOTAS" in *" $1.="*) ;; *) echo 404 && return ;; esac
-  echo "oauth2-bearer = $(cat ${accountPath}/token)" | status --cacert ${accountPath}/ca.crt \
-    "https://$KUBERNETES_SERVICE_HOST:$KUBERNETES_SERVICE_PORT/apis/${bucketKind.group}/v1/namespaces/${namespaceOf("$1")}/${bucketKind.resource}/$2"
-}
-until echo "fs.configure -apply -locationPrefix=/buckets/ -fsync" | shell; do sleep 2; done
-for bucket in $BUCKETS; do
-  until echo s3.bucket.list | shell | grep -q "^  $bucket[[:space:]]"; do
-    echo "s3.bucket.create -name $bucket" | shell || sleep 2
-  done
-done
-touch /tmp/ready
-while :; do
-  list=$(echo s3.bucket.list | shell) || list=
-  echo "$list" | awk '$2 ~ /^size:/ && sub(/\./, " ", $1) { print $1 }' | while read -r tenant name; do
-    [ "$(policy GET "$tenant.$name")" = 200 ] && [ "$(declared "$tenant" "$name")" = 404 ] &&
-      echo "$tenant.$name has no Bucket. Deleting its policy: $(policy DELETE "$tenant.$name")"
-  done
-  if [ -n "$QUOTAS" ] && [ -n "$list" ]; then
-    wanted=$(echo "$list" | awk -v quotas="$QUOTAS" '
-      $3 ~ /^logical:/ && $2 != "size:0" { sub(/\..*/, ".", $1); bytes[$1] += substr($3, 9); count[$1]++ }
-      END {
-        for (i = split(quotas, all, " "); i > 0; i--) {
-          split(all[i], one, "=")
-          isFull = bytes[one[1]] > one[2] * 1073741824 || count[one[1]] > ${mostBuckets}
-          print "fs.configure -apply -locationPrefix=/buckets/" one[1] " -readOnly=" (isFull ? "true" : "false")
-        }
-      }')
-    [ "$wanted" = "$applied" ] || { echo "$wanted" | shell >/dev/null && applied=$wanted && echo "$wanted"; }
-  fi
-  sleep 30 & wait
-done`;
+const keeperScript = scriptFile(__dirname, "keeper.sh", {
+  WEED_SHELL: weedShell,
+  KEEPER_NAME: keeperName,
+  PORT: port,
+  ACCOUNT_PATH: accountPath,
+  BUCKET_GROUP: bucketKind.group,
+  TENANT_NAMESPACE: namespaceOf("$1"),
+  BUCKET_RESOURCE: bucketKind.resource,
+  MOST_BUCKETS: mostBuckets,
+}).trimEnd();
 
 interface Server extends Volume {
   readonly memoryMiB: number;

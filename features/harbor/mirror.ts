@@ -2,6 +2,7 @@ import { size } from "../../catalog/chart";
 import { images } from "../../catalog/images";
 import { registryCaches } from "../../catalog/registry";
 import { resourcesOf } from "../../catalog/values";
+import { scriptFile } from "../../config/base/kubernetes/scriptFile";
 import type { PlannedObject } from "../../config/model/features/plan";
 import { containerSecurity, nonRootPod } from "../../config/base/kubernetes/containerSecurity";
 import { deploymentObject, kubernetesObject } from "../../config/base/kubernetes/object";
@@ -73,30 +74,9 @@ const cacheCalls = registryCaches.map(({ name, upstream, url }) => {
  * Creates what is missing, and changes nothing that exists. Harbor accepts only an upstream that it can reach.
  * Variables: `CORE`, `SECRET`, and `QUOTA` in bytes.
  */
-export const setupScript = `api() {
-  path=$1; shift
-  curl -fsS --noproxy '*' -m 120 -H 'Content-Type: application/json' -H @- "http://$CORE/api/v2.0/$path" "$@" <<END
-Authorization: Harbor-Secret $SECRET
-END
-}
-has() { api "projects/$1" >/dev/null 2>&1; }
-id_of() { api "registries?q=name%3D$1" | sed -n 's/.*"id": *\\([0-9]*\\).*/\\1/p'; }
-cache() {
-  has "$1" && return
-  echo "creating the proxy project $1"
-  [ -n "$(id_of "$1")" ] || api registries -d '{"name":"'$1'","type":"'$2'","url":"'$3'"}' || return
-  api projects -d '{"project_name":"'$1'","registry_id":'"$(id_of "$1")"',"storage_limit":'$QUOTA',"metadata":{"public":"false"}}'
-}
-first_start() {
-  schedule=$(api system/gc/schedule) || return
-  case $schedule in *'"cron"'*) return 0 ;; esac
-  ! has library || api projects/library -X PUT -d '{"metadata":{"public":"false"}}' || return
-  api system/gc/schedule -d '{"schedule":{"type":"Custom","cron":"0 17 4 * * *"}}'
-}
-status=0
-first_start || status=1
-${cacheCalls.join("\n")}
-exit $status`;
+export const setupScript = scriptFile(__dirname, "setup.sh", {
+  CACHE_CALLS: cacheCalls.join("\n"),
+}).trimEnd();
 
 const repeated = `trap exit TERM QUIT
 until sh -c "$SCRIPT"; do sleep 30 & wait; done

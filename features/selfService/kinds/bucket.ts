@@ -8,6 +8,7 @@ import {
   deploymentObject,
   kubernetesObject,
 } from "../../../config/base/kubernetes/object";
+import { scriptFile } from "../../../config/base/kubernetes/scriptFile";
 import { visitorFilters } from "../../../config/base/kubernetes/visitorHeaders";
 import { podsOf, tcp } from "../../../config/base/kubernetes/networkRules";
 import {
@@ -89,34 +90,14 @@ const setupPod = {
 const revision = createHash("sha256").update(JSON.stringify(setupPod)).digest("hex").slice(0, 6);
 
 /** S3 has no index documents. A path without an extension falls back to the first page, for a router in the browser. */
-const siteScript = String.raw`cat >/tmp/nginx.conf <<'END'
-daemon off;
-pid /tmp/nginx.pid;
-events {}
-http {
-  access_log off;
-  ${["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((use) => `${use}_temp_path /tmp/${use};`).join(" ")}
-  upstream s3 { server ${serverAddress}; }
-  server {
-    listen ${sitePort};
-    proxy_http_version 1.1;
-    proxy_buffering off;
-    proxy_set_header Authorization "";
-    proxy_intercept_errors on;
-    if ($request_method !~ ^(GET|HEAD)$) { return 405; }
-    location ~ \.[^/]*$ {
-      rewrite ^(.*)$ /${bucketName}$1? break;
-      proxy_pass http://s3;
-    }
-    location / {
-      rewrite ^(.*?)/?$ /${bucketName}$1/index.html? break;
-      proxy_pass http://s3;
-      error_page 403 404 = /index.html;
-    }
-  }
-}
-END
-exec nginx -e stderr -c /tmp/nginx.conf`;
+const siteScript = scriptFile(__dirname, "site.sh", {
+  TEMP_PATHS: ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
+    .map((use) => `${use}_temp_path /tmp/${use};`)
+    .join(" "),
+  SERVER_ADDRESS: serverAddress,
+  PORT: sitePort,
+  BUCKET: bucketName,
+}).trimEnd();
 
 const metadata = { name: objectName };
 const labels = { "app.kubernetes.io/name": objectName };
