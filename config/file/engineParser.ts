@@ -5,9 +5,23 @@ import { runPulumiSync } from "../base/pulumi/process";
 import { projectDirectory } from "../base/root";
 import { StackFileError } from "./stackFile";
 
+/** By the reason of the engine. */
+const fixes: readonly (readonly [reason: RegExp, fix: string])[] = [
+  [/aliasing/, "use fewer aliases"],
+  [
+    /\btab\b|cannot start any token/,
+    "remove the tabs there, also from empty lines, or put the text in quotes",
+  ],
+  [/control characters/, "remove the invisible characters"],
+  [/escape/, "write the character itself, without a backslash"],
+  [/cannot decode|!!binary/, "remove the tag that begins with !!"],
+  [/invalid map key/, 'put each text that begins with { or [ in quotes, such as "{{ name }}"'],
+  [/incompatible YAML/, "remove the line with %YAML"],
+];
+
 /**
- * Lets the engine's own parser read the text of a stack file, for forms that `engineSyntaxErrors` does not
- * know. Without an installed engine, only those forms are rejected.
+ * Lets the engine's own parser read the text of a stack file. It rejects some forms of valid YAML 1.2. Without an
+ * installed engine, nothing is checked.
  *
  * @throws StackFileError with the engine's reason
  */
@@ -31,9 +45,9 @@ export function checkWithEngine(stack: string, text: string): void {
     if (found === null) return;
     const [, line, reason = ""] = found;
     const place = line === undefined ? "" : `line ${line} or the next one: `;
-    const fix = reason.includes("aliasing")
-      ? "use fewer aliases"
-      : "put the texts there in quotes, and write one key in each line";
+    const fix =
+      fixes.find(([pattern]) => pattern.test(reason))?.[1] ??
+      "put the texts there in quotes, and write one key in each line";
     throw new StackFileError(
       `Pulumi.${stack}.yaml: ${place}Pulumi cannot read the file: ${reason}`,
       fix,

@@ -7,7 +7,7 @@ import { configBytes, maximumConfigBytes } from "../../config/file/configSize";
 import { checkWithEngine } from "../../config/file/engineParser";
 import { parseStackFile } from "../../config/file/stackText";
 import { stackFileYaml } from "../../simulation/engine/dummyStack";
-import { acceptedFile, refusedForms, withLine } from "../config/file/engineForms";
+import { acceptedFile, refusedForms, unparsedForms, withLine } from "../config/file/engineForms";
 import { EngineProject } from "../support/engine";
 
 const project = EngineProject.ofProgram();
@@ -61,6 +61,13 @@ describe("a form that only the engine's parser finds", () => {
     } finally {
       rmSync(root, { recursive: true, force: true });
     }
+  });
+
+  it.each(unparsedForms)("is reported with a fix: %s", (_name, form, message) => {
+    expect(() => parseStackFile(form)).not.toThrow();
+    expect(() => {
+      checkWithEngine("a", form);
+    }).toThrow(message);
   });
 
   it("is reported with its line, and a readable file is not", () => {

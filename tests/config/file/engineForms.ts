@@ -6,38 +6,41 @@ export const withLine = (line: string): string =>
 
 type Form = readonly [name: string, text: string, message: RegExp];
 
-/** Stack files that a parser of YAML 1.2 accepts, and the engine does not. */
-export const refusedForms: readonly Form[] = [
+/** Valid YAML 1.2 that the engine's parser rejects, with the fix that `checkWithEngine` prints. */
+export const unparsedForms: readonly Form[] = [
   [
     "a URL with a query in a flow map",
     withLine("a: {URL: http://x/?a=b}"),
-    /^line 4: hybrid:helmValues\.cilium\.a\.URL: .*unquoted \? .*got "http:\/\/x\/\?a=b"\. Fix: put the text in quotes$/,
+    /Fix: put the texts there in quotes/,
   ],
-  ["a question mark in a flow list", withLine("a: [why?]"), /^line 4: .*unquoted \? /],
-  ["a leading colon in a flow list", withLine("a: [--listen, :8080]"), /^line 4: .*begins with :/],
-  ["a leading ! in a flow map", withLine("a: {b: !word}"), /^line 4: .*begins with !/],
   [
-    "a flow key of two lines",
-    withLine("a: {b\n        c: d}"),
-    /^line 4: .*does not end in its line/,
+    "a leading colon in a flow list",
+    withLine("a: [--listen, :8080]"),
+    /Fix: put the texts there in quotes/,
   ],
-  ["an escaped slash", withLine('a: "b\\/c"'), /^line 4: .*the escape \\\//],
-  ["an escaped surrogate pair", withLine('a: "\\ud83d\\ude00"'), /^line 4: .*the escape \\ud83d/],
-  ["a control character in a comment", withLine("a: b # \u001b"), /^line 4: .*U\+001B/],
+  ["a flow key of two lines", withLine("a: {b\n        c: d}"), /one key in each line$/],
+  ["an empty key", withLine("a: b\n      : c"), /one key in each line$/],
+  ["an escaped slash", withLine('a: "b\\/c"'), /Fix: write the character itself/],
+  ["an escaped surrogate pair", withLine('a: "\\ud83d\\ude00"'), /Fix: write the character itself/],
+  ["a control character in a comment", withLine("a: b # \u001b"), /Fix: remove the invisible/],
+  ["a tab in an empty line", withLine("a: b\n\t\n      c: d"), /Fix: remove the tabs/],
+  ["a tab before a comment", withLine("a: [b]\n\t# c"), /Fix: remove the tabs/],
+  ["a tab after a dash", withLine("a:\n      -\tb"), /Fix: remove the tabs/],
+  ["a template without quotes", withLine("a: {{ name }}"), /Fix: .*"\{\{ name \}\}"/],
+  ["a value of another type than its tag", withLine("a: !!int b"), /Fix: remove the tag/],
+  ["the directive of YAML 1.2", "%YAML 1.2\n---\nconfig: {}\n", /Fix: remove the line with %YAML/],
+];
+
+/** Stack files that the engine cannot read, and that `parseStackFile` rejects. */
+export const refusedForms: readonly Form[] = [
+  ["a leading ! in a flow map", withLine("a: {b: !word}"), /^line 4: .*begins with !/],
   ["a line separator in a comment", withLine("a: b # c\u2028d"), /^line 4: .*U\+2028/],
   ["a dot in an anchor", withLine("a: &my.base b"), /^line 4: .*name of an anchor/],
-  ["a tab in an empty line", withLine("a: b\n\t\n      c: d"), /^line 5: .*a tab/],
-  ["a tab before a comment", withLine("a: [b]\n\t# c"), /^line 5: .*a tab/],
-  ["a tab after a dash", withLine("a:\n      -\tb"), /^line 5: .*a tab/],
   ["a block that begins with a tab", withLine("a: |\n        \tb"), /^line 4: .*begins with a tab/],
   ["quoted lines that begin with a tab", withLine('a: "\\tb\\nc"'), /^line 4: .*begins with a tab/],
-  ["a template without quotes", withLine("a: {{ name }}"), /^line 4: .*a map or a list as a key/],
-  ["an empty key", withLine("a: b\n      : c"), /^line 5: .*an empty key/],
   ["infinity", withLine("a: .inf"), /^line 4: .*a number that JSON does not have/],
-  ["a value of another type than its tag", withLine("a: !!int b"), /^line 4: .*as !!int/],
   ["a key with two colons", "config:\n  hybrid:dns:zones: []\n", /^line 2: .*several colons/],
   ["a number as a top-level key", "config: {}\n1: a\n", /^line 2: .*top level/],
-  ["the directive of YAML 1.2", "%YAML 1.2\n---\nconfig: {}\n", /^line 1: .*%YAML/],
   [
     "a merge key without *",
     withLine("a: [&d {b: c}, {<<: d}]"),
