@@ -50,10 +50,15 @@ const unmarked = (status: number, body = ""): Visit => ({
 
 describe("a referral", () => {
   const question = tcpQuery("Example.org", "NS").subarray(2);
-  const referral = (...records: readonly string[]) =>
-    parseResponse(
-      Buffer.concat([question, Buffer.from(records.join("").replaceAll(" ", ""), "hex")]),
-    );
+  const referral = (...records: readonly string[]) => {
+    const message = Buffer.concat([
+      question,
+      Buffer.from(records.join("").replaceAll(" ", ""), "hex"),
+    ]);
+    // The number of records in the authority section.
+    message.writeUInt16BE(records.length, 8);
+    return parseResponse(message);
+  };
   const ns = "c00c 0002 0001 0000003c 0006 036e7331c00c";
   const glue = (last: string): string => `c029 0001 0001 0000003c 0004 c00002${last}`;
   const servers = [{ host: "ns1.example.org", node: "a", address: "192.0.2.1" }];
@@ -68,7 +73,7 @@ describe("a referral", () => {
   });
 
   it("is refused if a name refers to itself", () => {
-    expect(() => referral("c01d")).toThrow("refers to itself");
+    expect(() => referral("c01d")).toThrow("bad pointer");
   });
 });
 

@@ -1,8 +1,8 @@
 import { connect } from "node:net";
+import { decode, type DecodedPacket, streamEncode } from "dns-packet";
 
-/* The part of RFC 1035 that `node:dns` hides: the flags of a response, and the records of a referral. */
+/* `node:dns` hides the flags of a response, and the records of a referral. */
 
-const types = { A: 1, NS: 2, SOA: 6 } as const;
 const headerBytes = 12;
 const timeoutMilliseconds = 5_000;
 
@@ -21,54 +21,27 @@ interface DnsRecord {
 }
 
 /** A query without recursion, with the length that precedes it in TCP. */
-export function tcpQuery(name: string, type: keyof typeof types): Buffer {
-  const header = [0, 1, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0];
-  const labels = name.split(".").flatMap((label) => [label.length, ...Buffer.from(label)]);
-  const message = [...header, ...labels, 0, 0, types[type], 0, 1];
-  return Buffer.from([message.length >> 8, message.length & 0xff, ...message]);
-}
+export const tcpQuery = (name: string, type: "NS" | "SOA"): Buffer =>
+  streamEncode({ id: 1, type: "query", questions: [{ name, type }] });
 
-/** @returns the name, and the offset after it */
-function nameAt(message: Buffer, start: number): readonly [string, number] {
-  const labels: string[] = [];
-  for (let offset = start; ;) {
-    const length = message.readUInt8(offset);
-    if (length === 0) return [labels.join("."), offset + 1];
-    if (length >= 0xc0) {
-      const target = message.readUInt16BE(offset) & 0x3f_ff;
-      if (target >= start) throw new RangeError("a name refers to itself");
-      return [[...labels, nameAt(message, target)[0]].join("."), offset + 2];
-    }
-    const label = message.toString("latin1", offset + 1, offset + 1 + length);
-    labels.push(label.toLowerCase().replaceAll(/[^!-~]/g, "?"));
-    offset += 1 + length;
-  }
-}
+const printableName = (name: string): string => name.toLowerCase().replaceAll(/[^!-~]/g, "?");
 
-/** @param message at least its first four bytes */
-export function dnsFlagsOf(message: Buffer): Omit<DnsResponse, "records"> {
-  const code = message.readUInt8(3) & 0x0f;
-  const statuses = ["NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"];
-  return {
-    status: statuses[code] ?? `code ${code}`,
-    isAuthoritative: (message.readUInt8(2) & 0x04) !== 0,
-  };
-}
-
-/** @throws RangeError if it is malformed */
+/** @throws Error if it is malformed */
 export function parseResponse(message: Buffer): DnsResponse {
-  const records: DnsRecord[] = [];
-  let offset = message.readUInt16BE(4) === 0 ? headerBytes : nameAt(message, headerBytes)[1] + 4;
-  while (offset < message.length) {
-    const [name, fields] = nameAt(message, offset);
-    const [type, data] = [message.readUInt16BE(fields), fields + 10];
-    offset = data + message.readUInt16BE(data - 2);
-    if (type === types.NS) records.push({ name, type: "NS", value: nameAt(message, data)[0] });
-    if (type === types.A)
-      records.push({ name, type: "A", value: message.subarray(data, offset).join(".") });
-  }
-  return { ...dnsFlagsOf(message), records };
+  // The declarations of the library lack `rcode`.
+  const packet = decode(message) as DecodedPacket & { readonly rcode: string };
+  const { answers = [], authorities = [], additionals = [] } = packet;
+  const records = [...answers, ...authorities, ...additionals].flatMap((record) =>
+    record.type === "A" || record.type === "NS"
+      ? { name: printableName(record.name), type: record.type, value: printableName(record.data) }
+      : [],
+  );
+  return { status: packet.rcode, isAuthoritative: packet.flag_aa, records };
 }
+
+/** @param start the first four bytes of a response: its id and its flags */
+export const dnsFlagsOf = (start: Buffer): Omit<DnsResponse, "records"> =>
+  parseResponse(Buffer.concat([start.subarray(0, 4)], headerBytes));
 
 /** Queries a name server from this machine, by TCP, which truncates no glue. @returns undefined without a valid response */
 export async function askServer(host: string, query: Buffer): Promise<DnsResponse | undefined> {
