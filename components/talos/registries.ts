@@ -1,3 +1,4 @@
+import { upstreamUrlOf } from "../../config/model/nodes/registries";
 import type { Settings } from "../../config/sections/settings";
 import type { TypedDocument } from "./document";
 
@@ -6,9 +7,6 @@ export interface RegistryMirrorConfig extends TypedDocument {
   readonly name: string;
   readonly endpoints: readonly { readonly url: string; readonly overridePath?: true }[];
 }
-
-/** API hosts of registries that differ from the host in image references. */
-const upstreamHosts: Readonly<Record<string, string>> = { "docker.io": "registry-1.docker.io" };
 
 /**
  * Talos and containerd append `/v2` to an endpoint unless its path ends with it. `overridePath`
@@ -25,6 +23,6 @@ export function registryMirrors(mirrors: Settings["registryMirrors"]): RegistryM
     apiVersion: "v1alpha1",
     kind: "RegistryMirrorConfig",
     name: registry,
-    endpoints: [...urls, `https://${upstreamHosts[registry] ?? registry}`].map(endpoint),
+    endpoints: [...urls, upstreamUrlOf(registry)].map(endpoint),
   }));
 }

@@ -104,3 +104,9 @@ export function toleratedNodes<Node extends SchedulerNode>(
     taints.every((taint) => tolerations.some((toleration) => tolerates(toleration, taint))),
   );
 }
+
+/** The default of the kubelet's `maxPods`. */
+export const defaultMaxPods = 110;
+
+/** The static pods of a control plane: the API server, the scheduler and the controller manager. */
+export const controlPlanePods = 3;

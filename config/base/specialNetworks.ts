@@ -28,6 +28,21 @@ export const unusableNetworks: readonly SpecialNetwork[] = [
   { cidr: "ff00::/8", purpose: "multicast" },
 ];
 
+/** IPv4 ranges without a route from the internet. */
+export const privateRanges = [
+  "0.0.0.0/8",
+  "10.0.0.0/8",
+  "100.64.0.0/10",
+  "127.0.0.0/8",
+  "169.254.0.0/16",
+  "172.16.0.0/12",
+  "192.168.0.0/16",
+  "224.0.0.0/3",
+] as const;
+
+/** Prefix length of the largest network that can open the admin ports. */
+export const minimumAdminPrefixLength = { ipv4: 8, ipv6: 20 } as const;
+
 /** KubeSpan selects its network from this one when the cluster is created. */
 export const kubeSpanNetwork: SpecialNetwork = { cidr: "fd00::/8", purpose: "KubeSpan" };
 

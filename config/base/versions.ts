@@ -47,6 +47,9 @@ const talosReleases: readonly TalosRelease[] = [
   },
 ];
 
+/** The version skew that Kubernetes supports: the minor versions that a kubelet may be older than its API server. */
+export const kubeletMinorsBehind = 3;
+
 /** The days on which the security updates of minor versions of Kubernetes ended, from kubernetes.io/releases. */
 const endsOfKubernetes: Readonly<Record<string, string>> = {
   "1.31": "2025-11-11",

@@ -1,4 +1,6 @@
 import { z } from "zod";
+import { maximumElectionMilliseconds } from "./values/etcdTiming";
+import { standardMtuBytes } from "./values/mtu";
 import { rootKeys } from "./values/rootKeys";
 import { charts } from "../../catalog";
 import { defaultVersions } from "../../catalog/images";
@@ -89,7 +91,7 @@ const cluster = z.strictObject({
       electionMilliseconds: z
         .int()
         .min(500)
-        .lt(50_000)
+        .max(maximumElectionMilliseconds)
         .default(2_500)
         .describe("Election timeout, at least ten heartbeats."),
       snapshots: bucket({ prefix: ownBuckets.etcd.prefix, cron: backupSchedules.etcd })
@@ -183,7 +185,7 @@ const vpsSite = z.strictObject({
     .describe("Hetzner location of each VPS that has no `location`."),
   underlayMtuBytes: z
     .int()
-    .default(1_500)
+    .default(standardMtuBytes)
     .describe("MTU of the public interface: 1500, or 1450 on a private network."),
   image: z
     .discriminatedUnion("source", [
@@ -285,7 +287,7 @@ const homeSite = z.strictObject({
     .describe("DNS resolvers of the home nodes. They cannot be nodes of the cluster."),
   underlayMtuBytes: z
     .int()
-    .default(1_500)
+    .default(standardMtuBytes)
     .describe("MTU of the home uplink: 1500, or 1492 with PPPoE."),
   // The type has the key in every stack: see `absentKeys.ts`.
   proxmox: proxmox

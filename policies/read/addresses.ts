@@ -1,17 +1,5 @@
 import { BlockList, isIP, isIPv4 } from "node:net";
 
-/** IPv4 ranges without a route from the internet. */
-export const privateRanges = [
-  "0.0.0.0/8",
-  "10.0.0.0/8",
-  "100.64.0.0/10",
-  "127.0.0.0/8",
-  "169.254.0.0/16",
-  "172.16.0.0/12",
-  "192.168.0.0/16",
-  "224.0.0.0/3",
-] as const;
-
 /** Whether an IPv4 address is in these ranges; undefined for any other text. */
 export function reach(
   address: string,

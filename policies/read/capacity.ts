@@ -1,4 +1,5 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
+import { controlPlanePods, defaultMaxPods } from "../../config/base/scheduling";
 import { sum } from "../../config/base/sum";
 import { binarySuffixes, parseQuantity } from "../../config/base/quantity";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
@@ -33,11 +34,10 @@ export function podRequest(podSpec: unknown, resource: string): number {
 
 /** What Talos reserves, the kubelet's eviction threshold, and the requests of the static pods. */
 const ofWorker = { cores: 0.05, memoryMiB: 384 + 100, pods: 0 };
-const ofControlPlane = { cores: 0.05 + 0.26, memoryMiB: 512 + 100 + 832, pods: 3 };
+const ofControlPlane = { cores: 0.05 + 0.26, memoryMiB: 512 + 100 + 832, pods: controlPlanePods };
 /** An estimate: only a running node reports what its firmware and kernel take. */
 const afterKernel = (memoryMiB: number): number => memoryMiB * 0.98 - 256;
 
-const defaultMaxPods = 110;
 /** With any of these settings of the kubelet, the reserves are not those of Talos. */
 const reserveSettings = ["systemReserved", "kubeReserved", "reservedSystemCPUs", "evictionHard"];
 

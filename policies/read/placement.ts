@@ -1,5 +1,7 @@
 // @lazyImports
 import type { ResourceValidationArgs } from "@pulumi/policy";
+import { siteLabelKey } from "../../config/base/kubernetes/siteLabel";
+import { gpuLabelKey } from "../../config/model/nodes/labels";
 import { allocatable } from "./capacity";
 import { listAt } from "../../config/base/lists";
 import { type MachineDocument, machineDocuments, ofKind, settingAt } from "./machineDocuments";
@@ -18,13 +20,11 @@ export interface ProgramNode extends SchedulerNode {
   readonly allocatable?: (resource: string) => number;
 }
 
-const siteLabel = "hybrid.cluster/site";
 export const hostLabel = "kubernetes.io/hostname";
-const gpuLabel = "nvidia.com/gpu";
 const controlPlaneLabel = "node-role.kubernetes.io/control-plane";
 
 const standardLabels = (name: string, site: string): Record<string, string> => ({
-  [siteLabel]: site,
+  [siteLabelKey]: site,
   [hostLabel]: name,
   "kubernetes.io/os": "linux",
   "kubernetes.io/arch": "amd64",
@@ -43,7 +43,7 @@ const anyNodes: readonly ProgramNode[] = [
   {
     name: "any GPU node",
     site: "home",
-    labels: { ...standardLabels("any GPU node", "home"), [gpuLabel]: "true" },
+    labels: { ...standardLabels("any GPU node", "home"), [gpuLabelKey]: "true" },
   },
 ];
 
@@ -143,12 +143,12 @@ const preferred = "preferredDuringSchedulingIgnoredDuringExecution";
 export function prefersSite(podSpec: unknown): boolean {
   return listAt(podSpec, "affinity", "nodeAffinity", preferred).some((entry) =>
     listAt(entry, "preference", "matchExpressions").some(
-      (requirement) => valueAt(requirement, "key") === siteLabel,
+      (requirement) => valueAt(requirement, "key") === siteLabelKey,
     ),
   );
 }
 
-export const isOnGpu = ({ labels }: ProgramNode): boolean => labels[gpuLabel] === "true";
+export const isOnGpu = ({ labels }: ProgramNode): boolean => labels[gpuLabelKey] === "true";
 
 /** Names of nodes for a message. */
 export function nodeList(nodes: readonly ProgramNode[]): string {

@@ -1,7 +1,11 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import type { Chart } from "../../catalog";
 import { claimedGib } from "../../config/model/cost/quantity";
-import { machineProvisioner } from "../../config/model/storage/volumeClasses";
+import {
+  csiDrivers,
+  hcloudStorageClass,
+  machineProvisioner,
+} from "../../config/model/storage/volumeClasses";
 import { eachObject, type KubernetesObject, objectsOf } from "./kubernetesObjects";
 import { type Release, releaseOf } from "./releases";
 import { checkEach, collectUnknowns, known } from "../engine/unknown";
@@ -138,8 +142,8 @@ export type ClassPlace = "vps" | "home" | "node";
 
 /** Place of the volumes by provisioner. */
 export const provisionerPlaces: Readonly<Record<string, ClassPlace>> = {
-  "csi.hetzner.cloud": "vps",
-  "csi.proxmox.sinextra.dev": "home",
+  [csiDrivers.vps]: "vps",
+  [csiDrivers.home]: "home",
   [machineProvisioner]: "home",
   "rancher.io/local-path": "node",
 };
@@ -218,7 +222,7 @@ export function eachClass(
 
 /** The classes that a program can use without creating them. */
 export const standardPlaces: ReadonlyMap<string, ClassPlace> = new Map([
-  ["hcloud-volumes", "vps"],
+  [hcloudStorageClass, "vps"],
   ["proxmox", "home"],
   ["local-path", "node"],
 ]);

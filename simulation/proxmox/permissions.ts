@@ -1,3 +1,4 @@
+import { haPrivilege, requiredPrivileges } from "../../config/model/nodes/proxmoxPrivileges";
 import { setting } from "../settings";
 import { type ProxmoxCluster, root } from "./cluster";
 import { proxmoxError } from "./home";
@@ -5,43 +6,14 @@ import { proxmoxError } from "./home";
 /** Setting with the privileges on `/` of the owner's accounts, as `readonly string[]`. */
 export const ownerPrivilegesSetting = "proxmox.ownerPrivileges";
 
-/** Privileges of the role in docs/start/production.md. */
-export const ownerPrivileges: readonly string[] = [
-  "VM.Allocate",
-  "VM.Audit",
-  "VM.Config.CDROM",
-  "VM.Config.CPU",
-  "VM.Config.Cloudinit",
-  "VM.Config.Disk",
-  "VM.Config.HWType",
-  "VM.Config.Memory",
-  "VM.Config.Network",
-  "VM.Config.Options",
-  "VM.GuestAgent.Audit",
-  "VM.PowerMgmt",
-  "Datastore.Allocate",
-  "Datastore.AllocateSpace",
-  "Datastore.AllocateTemplate",
-  "Datastore.Audit",
-  "Mapping.Audit",
-  "Mapping.Modify",
-  "Mapping.Use",
-  "SDN.Use",
-  "Sys.Audit",
-  "Sys.Modify",
-  "Permissions.Modify",
-  "User.Modify",
-  "Realm.AllocateUser",
-];
-
-/** Privileges of that role with `sites.home.proxmox.ha`. */
-export const ownerPrivilegesWithHa: readonly string[] = [...ownerPrivileges, "Sys.Console"];
+/** Privileges of the owner's role with `sites.home.proxmox.ha`. */
+export const ownerPrivilegesWithHa: readonly string[] = [...requiredPrivileges, haPrivilege];
 
 /** The caller's privileges at a path, including inherited ones. */
 export function privilegesAt(cluster: ProxmoxCluster, path: string): readonly string[] {
   const [user = ""] = cluster.caller.account.split("!", 1);
   if (cluster.objects("user").get(user) === undefined) {
-    return setting(cluster.store, ownerPrivilegesSetting, ownerPrivileges);
+    return setting(cluster.store, ownerPrivilegesSetting, requiredPrivileges);
   }
   return cluster
     .all("acl")

@@ -33,6 +33,7 @@ import {
 import { type ExportedState, parseState } from "../../config/base/pulumi/state";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { root } from "../../config/base/root";
+import { requiredPrivileges } from "../../config/model/nodes/proxmoxPrivileges";
 import { settingsSchema } from "../../config/sections/settings";
 import { Faults } from "../../simulation/faults";
 import { imageIdOf } from "../../simulation/hetzner/catalogue";
@@ -42,7 +43,7 @@ import { createServer, deleteServer, protectServer } from "../../simulation/hetz
 import { attachVolume, createVolume } from "../../simulation/hetzner/volumes";
 import { Outages } from "../../simulation/outages";
 import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
-import { ownerPrivileges, ownerPrivilegesSetting } from "../../simulation/proxmox/permissions";
+import { ownerPrivilegesSetting } from "../../simulation/proxmox/permissions";
 import { createVm } from "../../simulation/proxmox/vms";
 import { allocate } from "../../simulation/proxmox/volumes";
 import { changeSetting } from "../../simulation/settings";
@@ -418,7 +419,7 @@ describe("at the vendors", () => {
     changeSetting(
       world().store,
       ownerPrivilegesSetting,
-      ownerPrivileges.filter((one) => one !== "VM.Audit"),
+      requiredPrivileges.filter((one) => one !== "VM.Audit"),
     );
     await expect(requireTokens(accounts())).rejects.toThrow("lacks VM.Audit");
   });

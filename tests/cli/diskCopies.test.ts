@@ -1,8 +1,8 @@
-import { csiDrivers } from "../../cli/stack/vendors/attachedDisks";
 import type { JsonObject } from "../../config/base/json";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { recordPath } from "../../config/base/pulumi/restoreRun";
 import type { StateResource } from "../../config/base/pulumi/state";
+import { csiDrivers } from "../../config/model/storage/volumeClasses";
 import { Faults } from "../../simulation/faults";
 import { reversedListsSetting } from "../../simulation/http/proxmox";
 import { ProxmoxCluster } from "../../simulation/proxmox/cluster";

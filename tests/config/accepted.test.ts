@@ -67,6 +67,10 @@ describe("validate accepts", () => {
       "an election timeout of exactly ten heartbeats",
       { cluster: { etcd: { electionMilliseconds: 2_500 } } },
     ],
+    [
+      "the longest timings of etcd",
+      { cluster: { etcd: { heartbeatMilliseconds: 5_000, electionMilliseconds: 50_000 } } },
+    ],
     ["the smallest pod network for five nodes", { network: { podCidr: "10.244.0.0/21" } }],
     ["the smallest service network", { network: { serviceCidr: "10.96.0.0/24" } }],
     ["the largest local-path volume", node("vpsCp0", { localPathGiB: 140 })],

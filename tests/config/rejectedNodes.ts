@@ -75,7 +75,7 @@ export const rejectedNodes: readonly Rejection[] = [
     ["cluster.etcd.electionMilliseconds: expected at least 2500 (ten heartbeats of 250), got 2000"],
   ],
   [
-    "a heartbeat interval that is too long for any election timeout",
+    "the longest heartbeat interval without the longest election timeout",
     { cluster: { etcd: { heartbeatMilliseconds: 5_000, electionMilliseconds: 40_000 } } },
     [
       "cluster.etcd.electionMilliseconds: expected at least 50000 (ten heartbeats of 5000), got 40000",

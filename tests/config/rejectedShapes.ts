@@ -123,8 +123,8 @@ export const rejectedShapes: readonly Rejection[] = [
   ],
   [
     "an election timeout of 50 seconds",
-    { cluster: { etcd: { electionMilliseconds: 50_000 } } },
-    ["cluster.etcd.electionMilliseconds: expected less than 50000, got 50000"],
+    { cluster: { etcd: { electionMilliseconds: 50_001 } } },
+    ["cluster.etcd.electionMilliseconds: expected at most 50000, got 50001"],
   ],
   [
     "a fraction of a millisecond",

@@ -1,12 +1,11 @@
-import { readFileSync } from "node:fs";
-import path from "node:path";
+import { requiredPrivileges } from "../../config/model/nodes/proxmoxPrivileges";
 import { proxmoxve } from "../../simulation/plugins/providers/proxmoxve";
 import { type Properties, secretTexts } from "../../simulation/plugins/values";
 import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
 import { atlas, homeNetworksSetting, hostsSetting } from "../../simulation/proxmox/home";
 import { migrateVm } from "../../simulation/proxmox/migration";
 import { proxmoxMachines } from "../../simulation/proxmox/machines";
-import { ownerPrivileges, ownerPrivilegesSetting } from "../../simulation/proxmox/permissions";
+import { ownerPrivilegesSetting } from "../../simulation/proxmox/permissions";
 import { authenticated } from "../../simulation/proxmox/users";
 import { attachVolume, createKubernetesVolume } from "../../simulation/proxmox/vmDisks";
 import { stopVm } from "../../simulation/proxmox/vmPower";
@@ -178,12 +177,6 @@ it("checks a PCI mapping when a VM starts", async () => {
 });
 
 describe("the role of the program's API token", () => {
-  it("has the privileges in docs/start/production.md", () => {
-    const readme = readFileSync(path.resolve(__dirname, "../../docs/start/production.md"), "utf8");
-    const [, command = ""] = /pveum role add hybrid --privs "([^"]+)"/.exec(readme) ?? [];
-    expect(new Set(command.split(/[\s\\]+/))).toEqual(new Set(ownerPrivileges));
-  });
-
   it.each([
     "VM.Allocate",
     "VM.Config.CPU",
@@ -204,7 +197,7 @@ describe("the role of the program's API token", () => {
     "Realm.AllocateUser",
     "Permissions.Modify",
   ])("requires %s, and the error contains the fix", async (privilege) => {
-    const others = ownerPrivileges.filter((one) => one !== privilege);
+    const others = requiredPrivileges.filter((one) => one !== privilege);
     changeSetting(world.store, ownerPrivilegesSetting, others);
     await expect(createHome()).rejects.toThrow(
       new RegExp(

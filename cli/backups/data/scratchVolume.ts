@@ -10,7 +10,7 @@ import type {
 } from "../../../config/base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../config/base/messageOf";
 import { allowanceManager, quotaKeys } from "../../../config/model/storage/allowanceQuota";
-import { siteOfClass } from "../../../config/model/storage/volumeClasses";
+import { csiDrivers, siteOfClass } from "../../../config/model/storage/volumeClasses";
 import { parseQuantity } from "../../../config/base/quantity";
 import { sharedStorageClass } from "../../../config/sections/sharedStorage";
 import { NotYet, Wait, WaitTimeoutError } from "../../base/wait";
@@ -26,7 +26,6 @@ import {
 } from "../../stack/cluster/objects";
 import { disposableCopy, storageClassesPath } from "../../stack/cluster/storageClasses";
 import { removeAndWait } from "../../stack/cluster/waits";
-import { csiDrivers } from "../../stack/vendors/attachedDisks";
 import { claimInUse, volumesOf } from "../leftovers/volumes";
 import type { TestNeeds } from "./holder";
 import { scratchClaim } from "./testRecord";

@@ -5,6 +5,7 @@ import { backupMark, tenantNamespacesOf } from "../../../config/model/cluster/cl
 import { inventoryOf } from "../../../config/model/backups/inventory";
 import type { PersistentVolumeClaim } from "../../../config/base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../config/base/messageOf";
+import { csiDrivers } from "../../../config/model/storage/volumeClasses";
 import type { Settings } from "../../../config/sections/settings";
 import { sharesNamespace } from "../../../config/sections/sharedStorage";
 import { lastUntil } from "../loss/files";
@@ -30,7 +31,6 @@ import {
   volumeNameOf,
 } from "../../stack/cluster/objects";
 import type { Resource } from "../../stack/state/resources";
-import { csiDrivers } from "../../stack/vendors/attachedDisks";
 import { driverOfVolume } from "../../stack/vendors/diskIdentity";
 import { type Facts, type NamespacePlan, planNamespace } from "./namespacePlan";
 import { repositoriesOf } from "./repositories";

@@ -2,13 +2,12 @@ import type {
   PersistentVolume,
   PersistentVolumeClaim,
 } from "../../../config/base/kubernetes/kinds/builtIn";
-import { machineStorageClass } from "../../../config/model/storage/volumeClasses";
+import { csiDrivers, machineStorageClass } from "../../../config/model/storage/volumeClasses";
 import { claimOfVolume } from "../../backups/loss/loss";
 import type { Claim } from "../../stack/state/destruction";
 import { nameOf, qualifiedName, storageClassOf, uidOf } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";
 import { deployedClaims, type Resource } from "../../stack/state/resources";
-import { csiDrivers } from "../../stack/vendors/attachedDisks";
 import {
   driverOfVolume,
   generatedVolumeName,

@@ -1,11 +1,10 @@
 import { datastoreOfClass } from "../../../config/model/cluster/claims";
 import { proxmoxHosts } from "../../../config/model/nodes/proxmoxHosts";
-import { siteOfClass } from "../../../config/model/storage/volumeClasses";
+import { csiDrivers, siteOfClass } from "../../../config/model/storage/volumeClasses";
 import type { Settings } from "../../../config/sections/settings";
 import { datastoresWithoutClass } from "../../../migrations/operations/destruction";
 import type { Disk } from "../../deploy/removal/proxmox";
 import type { Claim } from "../../stack/state/destruction";
-import { csiDrivers } from "../../stack/vendors/attachedDisks";
 import { handleOfDisk, volumeNameOfDisk } from "../../stack/vendors/diskIdentity";
 import { claimsWithoutHandle } from "./claims";
 

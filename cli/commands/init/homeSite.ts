@@ -1,9 +1,9 @@
+import { haPrivilege } from "../../../config/model/nodes/proxmoxPrivileges";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Choice } from "../../base/terminal/dialog";
 import { UnavailableError } from "../../base/unavailableError";
 import type { Interview } from "../../deploy/interview/interview";
 import { askProxmoxAccount, requirePrivileges } from "../../deploy/interview/proxmoxAccount";
-import { haPrivilege } from "../../health/doctor/proxmoxToken";
 import type { ClusterResource, Datastore, Proxmox } from "../../stack/vendors/proxmox";
 import { askAddresses, askHomeNetwork, setHomeSite } from "./homeNetwork";
 import type { StackDocument } from "./stackDocument";

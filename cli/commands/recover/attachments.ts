@@ -6,6 +6,7 @@ import type { VolumeAttachment } from "../../../config/base/kubernetes/kinds/bui
 import { messageOf } from "../../../config/base/messageOf";
 import { shellWord } from "../../../config/base/shell";
 import { datastoreOfClass } from "../../../config/model/cluster/claims";
+import { csiDrivers } from "../../../config/model/storage/volumeClasses";
 import type { Site } from "../../../config/sections/settings";
 import { RestoreLease } from "../../backups/loss/lease";
 import { exitCodes } from "../../base/command/exitCodes";
@@ -23,12 +24,7 @@ import { attachmentsPath, nameOf, storageClassOf } from "../../stack/cluster/obj
 import { databaseRisks } from "../../stack/cluster/lostDatabases";
 import { extended, type StackContext } from "../../stack/context";
 import { deployedClaims } from "../../stack/state/resources";
-import {
-  type AttachedDisk,
-  csiDrivers,
-  type Holder,
-  holdersAt,
-} from "../../stack/vendors/attachedDisks";
+import { type AttachedDisk, type Holder, holdersAt } from "../../stack/vendors/attachedDisks";
 import {
   generatedVolumeName,
   isHandleOf,

@@ -2,7 +2,11 @@ import type {
   PersistentVolume,
   PersistentVolumeClaim,
 } from "../../../config/base/kubernetes/kinds/builtIn";
-import { machineStorageClass, siteOfClass } from "../../../config/model/storage/volumeClasses";
+import {
+  csiDrivers,
+  machineStorageClass,
+  siteOfClass,
+} from "../../../config/model/storage/volumeClasses";
 import type { Settings } from "../../../config/sections/settings";
 import { claimOfVolume, clusterOf, type Loss } from "../../backups/loss/loss";
 import { localVolumes } from "../../deploy/nodes/volumes";
@@ -15,7 +19,6 @@ import {
   storageClassOf,
   volumeNameOf,
 } from "../../stack/cluster/objects";
-import { csiDrivers } from "../../stack/vendors/attachedDisks";
 import {
   driverOfVolume,
   handleOfVolume,

@@ -7,7 +7,7 @@ import { appsIn } from "../../../config/model/apps/resolved";
 import { sharedDirectoriesOf } from "../../../config/model/apps/shares";
 import { inventoryOf } from "../../../config/model/backups/inventory";
 import { isUntainted } from "../../../config/model/nodes/topology";
-import { siteOfClass } from "../../../config/model/storage/volumeClasses";
+import { csiDrivers, siteOfClass } from "../../../config/model/storage/volumeClasses";
 import type { Settings, Site } from "../../../config/sections/settings";
 import { claimOfVolume, clusterOf } from "../../backups/loss/loss";
 import type { Hold, Recovery, UndecidedDisk } from "../../backups/loss/record";
@@ -21,7 +21,7 @@ import {
   storageClassOf,
   uidOf,
 } from "../../stack/cluster/objects";
-import { csiDrivers, diskOfHandle } from "../../stack/vendors/attachedDisks";
+import { diskOfHandle } from "../../stack/vendors/attachedDisks";
 import { driverOfVolume, handleOfVolume, volumeNameOfDisk } from "../../stack/vendors/diskIdentity";
 import { choicesFor, silenceOf, type SilentNode } from "./silentNodes";
 

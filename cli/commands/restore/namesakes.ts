@@ -1,4 +1,4 @@
-import { datastoresByClass } from "../../../config/model/storage/volumeClasses";
+import { csiDrivers, datastoresByClass } from "../../../config/model/storage/volumeClasses";
 import type {
   PersistentVolume,
   PersistentVolumeClaim,
@@ -22,7 +22,6 @@ import {
   storageClassOf,
   volumeNameOf,
 } from "../../stack/cluster/objects";
-import { csiDrivers } from "../../stack/vendors/attachedDisks";
 import {
   handleOfDisk,
   isGeneratedName,

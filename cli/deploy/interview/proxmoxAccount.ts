@@ -1,10 +1,10 @@
 import { isIPv6 } from "node:net";
 import { shellWord } from "../../../config/base/shell";
+import { requiredPrivileges } from "../../../config/model/nodes/proxmoxPrivileges";
 import { formatValue } from "../../../config/problems/problem";
 import { refuseSeveral } from "../../base/command/exitCodes";
 import { sendRequest } from "../../base/http/request";
 import { UnavailableError } from "../../base/unavailableError";
-import { requiredPrivileges } from "../../health/doctor/proxmoxToken";
 import type { Proxmox } from "../../stack/vendors/proxmox";
 import {
   certificateFault,

@@ -4,6 +4,7 @@ import type {
 } from "../../../config/base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../config/base/messageOf";
 import { hasAccountAt } from "../../../config/model/nodes/topology";
+import { csiDrivers } from "../../../config/model/storage/volumeClasses";
 import type { Settings, Site } from "../../../config/sections/settings";
 import { claimOfVolume } from "../../backups/loss/loss";
 import { UnavailableError } from "../../base/unavailableError";
@@ -17,7 +18,6 @@ import {
 } from "../../stack/cluster/objects";
 import {
   type AttachedDisk,
-  csiDrivers,
   type Holder,
   holdersAt,
   type VendorContext,

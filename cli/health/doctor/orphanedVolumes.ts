@@ -2,9 +2,9 @@ import type {
   PersistentVolume,
   PersistentVolumeClaim,
 } from "../../../config/base/kubernetes/kinds/builtIn";
+import { csiDrivers } from "../../../config/model/storage/volumeClasses";
 import { claimOfVolume } from "../../backups/loss/loss";
 import { nameOf, qualifiedName } from "../../stack/cluster/objects";
-import { csiDrivers } from "../../stack/vendors/attachedDisks";
 import {
   driverOfVolume,
   generatedVolumeName,

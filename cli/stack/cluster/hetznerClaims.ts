@@ -6,8 +6,8 @@ import type {
 import { parseQuantity } from "../../../config/base/quantity";
 import { allowanceQuotaName } from "../../../config/model/storage/allowanceQuota";
 import { hetznerClassesOf, type NamespaceRoom } from "../../../config/model/storage/allowances";
+import { csiDrivers } from "../../../config/model/storage/volumeClasses";
 import type { StackContext } from "../context";
-import { csiDrivers } from "../vendors/attachedDisks";
 import type { Cluster } from "./cluster";
 import { annotationOf, nameOf, namespaceOf, requestedSize, storageClassOf } from "./objects";
 import { storageClassesPath } from "./storageClasses";

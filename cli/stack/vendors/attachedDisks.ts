@@ -9,8 +9,6 @@ import { outputsOf, resourceNameOf } from "../state/resources";
 import type { HetznerPlace, ProxmoxPlace } from "./diskIdentity";
 import { volumeServer } from "./hetzner";
 
-export const csiDrivers = { vps: "csi.hetzner.cloud", home: "csi.proxmox.sinextra.dev" } as const;
-
 /** The vendor's ID of the disk with a volume handle. A copy on another Proxmox host has it too: compare with `isHandleOf`. */
 export const diskOfHandle = (handle: string): string =>
   handle.includes("/") ? handle.split("/").slice(2).join("/").replace("/", ":") : handle;

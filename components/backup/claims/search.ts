@@ -9,6 +9,7 @@ import { backupSites } from "../../../config/model/backups/server";
 import { scriptFile } from "../../../config/base/kubernetes/scriptFile";
 import { placementOf } from "../../../config/model/nodes/placement";
 import { skipAnnotation } from "../../../config/model/storage/skipPatterns";
+import { csiDrivers } from "../../../config/model/storage/volumeClasses";
 import { sharedStorageClass } from "../../../config/sections/sharedStorage";
 import { tenantBackupClass, tenantLabel } from "../../../config/base/kubernetes/tenantLabel";
 import type { Settings, Site } from "../../../config/sections/settings";
@@ -25,8 +26,8 @@ import {
 
 /** The drivers whose volumes belong to a site. */
 export const provisionerSites: Readonly<Record<string, Site>> = {
-  "csi.hetzner.cloud": "vps",
-  "csi.proxmox.sinextra.dev": "home",
+  [csiDrivers.vps]: "vps",
+  [csiDrivers.home]: "home",
 };
 
 export const provisionerAnnotation = "volume.kubernetes.io/storage-provisioner";

@@ -1,11 +1,12 @@
 import { contains, prefixLengthOf } from "../../base/cidr";
 import { removalFix, settingFix } from "../../problems/fix";
 import { formatValue, type Problem } from "../../problems/problem";
-import { privateNetworks, unusableNetworks } from "../../base/specialNetworks";
+import {
+  minimumAdminPrefixLength,
+  privateNetworks,
+  unusableNetworks,
+} from "../../base/specialNetworks";
 import type { Check } from "../common/check";
-
-/** Prefix length of the largest network that can open the admin ports. */
-const minimumPrefixLength = { ipv4: 8, ipv6: 20 };
 
 /** A VPS has only an IPv4 address, so an IPv6 network alone gives no access. */
 function missingIpv4(cidrs: readonly (string | undefined)[]): readonly Problem[] {
@@ -40,8 +41,8 @@ export const adminNetworks: Check = ({ network }) => [
       path,
       family === "ipv4" ? "<your public IPv4 address>/32" : "<your public IPv6 prefix>/64",
     );
-    if (prefixLengthOf(cidr) < minimumPrefixLength[family]) {
-      const message = `expected /${minimumPrefixLength[family]} or smaller, got ${formatValue(cidr)}; the Kubernetes and Talos APIs must not be open to the internet`;
+    if (prefixLengthOf(cidr) < minimumAdminPrefixLength[family]) {
+      const message = `expected /${minimumAdminPrefixLength[family]} or smaller, got ${formatValue(cidr)}; the Kubernetes and Talos APIs must not be open to the internet`;
       return [{ path, message, ...fix }];
     }
     return notPublic(cidr).map((message) => ({ path, message, ...fix }));

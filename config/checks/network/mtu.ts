@@ -1,5 +1,6 @@
 import { settingFix } from "../../problems/fix";
 import { maximumUnderlayMtuBytes, minimumUnderlayMtuBytes } from "../../model/network/mtuChain";
+import { standardMtuBytes } from "../../sections/values/mtu";
 import type { Check } from "../common/check";
 
 /** Rejects an underlay MTU that KubeSpan cannot use. */
@@ -14,5 +15,5 @@ export const mtu: Check = ({ sites }) =>
         ? "; KubeSpan needs 1280 bytes and adds 80 to each packet"
         : "";
     const message = `expected ${minimumUnderlayMtuBytes} to ${maximumUnderlayMtuBytes}, got ${bytes}${reason}`;
-    return [{ path, message, ...settingFix(path, 1_500) }];
+    return [{ path, message, ...settingFix(path, standardMtuBytes) }];
   });

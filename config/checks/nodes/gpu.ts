@@ -1,10 +1,8 @@
+import { slotOf } from "../../model/nodes/iommuGroup";
 import { entryEditFix, placeholder, removalFix, settingFix } from "../../problems/fix";
 import { hostOf } from "../../model/nodes/topology";
 import { formatValue, type Problem } from "../../problems/problem";
 import { type Check, homeNodesOf } from "../common/check";
-
-/** The PCI address without the function. All functions of a device are passed through together. */
-const deviceOf = (pciPath: string): string => pciPath.replace(/\.[0-7]$/, "");
 
 /** NVIDIA's open kernel modules need Turing or later. Each earlier GPU has a lower id. */
 const firstTuringId = "10de:1e00";
@@ -17,7 +15,7 @@ export const gpu: Check = (settings) => {
     if (node.gpu === undefined) continue;
     const { pciPath, deviceId, iommuGroup } = node.gpu;
     const devices = {
-      pciPath: pciPath && `device ${deviceOf(pciPath)}`,
+      pciPath: pciPath && `device ${slotOf(pciPath)}`,
       iommuGroup: iommuGroup === undefined ? undefined : `IOMMU group ${iommuGroup}`,
     };
     for (const [key, device] of Object.entries(devices)) {

@@ -1,10 +1,7 @@
 import { settingFix } from "../../problems/fix";
 import type { Problem } from "../../problems/problem";
+import { heartbeatsPerElection } from "../../sections/values/etcdTiming";
 import type { Check } from "../common/check";
-
-const heartbeatsPerElection = 10;
-/** etcd rejects longer election timeouts. */
-const maximumElectionMilliseconds = 50_000;
 
 /** Checks timeouts that depend on each other. */
 export const timeouts: Check = ({ cluster }) => {
@@ -17,11 +14,7 @@ export const timeouts: Check = ({ cluster }) => {
     if (electionMilliseconds < minimum) {
       const path = "cluster.etcd.electionMilliseconds";
       const message = `expected at least ${minimum} (ten heartbeats of ${heartbeatMilliseconds}), got ${electionMilliseconds}`;
-      const fix =
-        minimum < maximumElectionMilliseconds
-          ? settingFix(path, minimum)
-          : settingFix("cluster.etcd.heartbeatMilliseconds", Math.floor(electionMilliseconds / 10));
-      problems.push({ path, message, ...fix });
+      problems.push({ path, message, ...settingFix(path, minimum) });
     }
   }
   if (timeoutSeconds !== undefined && pollSeconds !== undefined && pollSeconds >= timeoutSeconds) {

@@ -1,3 +1,4 @@
+import { controlPlanePods, defaultMaxPods } from "../../base/scheduling";
 import { editFix } from "../../problems/fix";
 import { installedPods } from "../../model/cluster/memory";
 import { patchesFor } from "../../model/nodes/patches";
@@ -8,12 +9,8 @@ import { valueAt } from "../../base/values";
 import { podsOfApps } from "../applications/apps";
 import { type Check, nodesOf, type PartialSettings } from "../common/check";
 
-/** The default of the kubelet's `maxPods`. */
-const defaultMaxPods = 110;
 /** Each node has a /24 of `network.podCidr`. */
 const addressesPerNode = 250;
-/** The API server, the scheduler and the controller manager. */
-const controlPlanePods = 3;
 /** CoreDNS, which Talos installs, and room for jobs and for rolling updates. */
 const reservedPods = 10;
 

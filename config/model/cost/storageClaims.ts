@@ -1,4 +1,5 @@
 import { elementReaders, isRecord, valueAt } from "../../base/values";
+import { csiDrivers } from "../storage/volumeClasses";
 import { volumeGb } from "./quantity";
 
 /** Handles values that are unknown during a preview. Reading such a value throws an error. */
@@ -20,7 +21,6 @@ interface StorageVisitor {
   readonly unknowns: Unknowns;
 }
 
-const hetznerProvisioner = "csi.hetzner.cloud";
 /** Reference to the chart by name, directory, archive or registry. */
 const hetznerChart = /(^|\/)hcloud-csi(-[^/]*\.tgz)?$/;
 
@@ -88,7 +88,7 @@ function readClaims(value: unknown, { onClaim, unknowns }: StorageVisitor): void
 }
 
 function readStorageClass(object: unknown, { onHetznerClass, unknowns }: StorageVisitor): void {
-  if (valueAt(object, "provisioner") !== hetznerProvisioner) return;
+  if (valueAt(object, "provisioner") !== csiDrivers.vps) return;
   const name = valueAt(object, "metadata", "name");
   if (typeof name !== "string") {
     throw unknowns.unchecked(["the name of a Hetzner storage class can't be known during preview"]);

@@ -11,11 +11,11 @@ export interface MtuChain {
 }
 
 /** WireGuard over IPv6: 40 outer header, 8 UDP, 32 WireGuard. */
-const kubeSpanOverheadBytes = 80;
+export const kubeSpanOverheadBytes = 80;
 /** VXLAN over IPv4: 20 outer header, 8 UDP, 8 VXLAN, 14 inner Ethernet. */
 const vxlanOverheadBytes = 50;
 /** The minimum MTU of IPv6, and of KubeSpan. */
-const minimumKubeSpanMtuBytes = 1_280;
+export const minimumKubeSpanMtuBytes = 1_280;
 
 export const minimumUnderlayMtuBytes = minimumKubeSpanMtuBytes + kubeSpanOverheadBytes;
 /** Jumbo frames. */

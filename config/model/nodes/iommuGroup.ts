@@ -40,7 +40,8 @@ const vitalClasses: Readonly<Record<string, string>> = {
 const vitalKindOf = (device: PciFunction): string | undefined =>
   vitalClasses[device.class.slice(0, 4)];
 
-const slotOf = (address: string): string => address.replace(/\.[0-7]$/, "");
+/** The PCI address without the function. All functions of a device are passed through together. */
+export const slotOf = (address: string): string => address.replace(/\.[0-7]$/, "");
 
 function describe(device: PciFunction): string {
   const name = device.deviceName ? ` (${device.deviceName})` : "";

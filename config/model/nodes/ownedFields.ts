@@ -1,6 +1,8 @@
+import { siteLabelKey } from "../../base/kubernetes/siteLabel";
 import { toStrings, valueAt } from "../../base/values";
-import { minorDistance } from "../../base/versions";
+import { kubeletMinorsBehind, minorDistance } from "../../base/versions";
 import type { CoreSettings, NodeSettings } from "../../sections/settings";
+import { standardMtuBytes } from "../../sections/values/mtu";
 import type { ValidParts } from "../../sections/values/validParts";
 import { placedPatchesFor } from "./patches";
 import { topologyOf } from "./topology";
@@ -50,9 +52,6 @@ const ownKubernetes = {
   rule: "kubernetes-versions-fit",
   instead: "`hybrid:cluster.kubernetesVersion`",
 };
-
-/** The version skew that Kubernetes supports. */
-const kubeletMinorsBehind = 3;
 
 const ownAddress = {
   rule: "node-addresses-are-pinned",
@@ -153,7 +152,9 @@ export const ownedFields: readonly OwnedField[] = [
     instead: "`underlayMtuBytes` of a site in `hybrid:sites`",
     when: "with another value",
     isRefused: (mtu, _node, { sites }) => {
-      const uplinks = [sites?.vps, sites?.home].map((site) => site?.underlayMtuBytes ?? 1_500);
+      const uplinks = [sites?.vps, sites?.home].map(
+        (site) => site?.underlayMtuBytes ?? standardMtuBytes,
+      );
       return mtu !== Math.min(...uplinks) - 80;
     },
   },
@@ -242,7 +243,7 @@ export const ownedFields: readonly OwnedField[] = [
     rule: "nodes-are-labelled-with-their-site",
     instead: "`hybrid:nodes[].site`",
     when: "with another site",
-    isRefused: (labels, { site }) => (valueAt(labels, "hybrid.cluster/site") ?? site) !== site,
+    isRefused: (labels, { site }) => (valueAt(labels, siteLabelKey) ?? site) !== site,
   },
   {
     field: "machine.registries.mirrors",

@@ -7,7 +7,7 @@ import {
   quotaKeys,
   restoreSwitchNamespace,
 } from "./allowanceQuota";
-import { hcloudStorageClass } from "./volumeClasses";
+import { csiDrivers, hcloudStorageClass } from "./volumeClasses";
 
 /*
  * What makes the quotas of the allowances certain. The API server demands a quota for each class `hcloud-…`. The
@@ -15,7 +15,7 @@ import { hcloudStorageClass } from "./volumeClasses";
  */
 
 const key = "hybrid:hetznerVolumes";
-const driver = "csi.hetzner.cloud";
+const driver = csiDrivers.vps;
 
 /** On the namespace of an application with volumes at Hetzner, which `createApp` can add late. It grants no quota. */
 export const appVolumesLabel = "hybrid.cluster/has-hetzner-volumes";

@@ -5,6 +5,9 @@ import { isUntainted, isVm, type TopologyNode, type TopologySettings } from "../
 
 /** The StorageClass of Hetzner volumes. */
 export const hcloudStorageClass = "hcloud-volumes";
+
+/** The CSI driver of each site. */
+export const csiDrivers = { vps: "csi.hetzner.cloud", home: "csi.proxmox.sinextra.dev" } as const;
 /** The StorageClass of the volumes in Proxmox's `volumeDatastore`. */
 export const proxmoxStorageClass = "proxmox";
 

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
-import { csiDrivers } from "../../../cli/stack/vendors/attachedDisks";
 import { textAt } from "../../../config/base/json";
+import { csiDrivers } from "../../../config/model/storage/volumeClasses";
 import { imageIdOf } from "../../../simulation/hetzner/catalogue";
 import { HetznerCloud } from "../../../simulation/hetzner/cloud";
 import { createServer } from "../../../simulation/hetzner/servers";

@@ -5,12 +5,13 @@ import { defaultVersions } from "../../../catalog/images";
 import { decrypt, readIdentities } from "../../../cli/backups/state/encryption";
 import { loadBackupSettings } from "../../../cli/backups/state/settings";
 import { identityFile, passphraseFile } from "../../../cli/stack/passphrase";
+import { requiredPrivileges } from "../../../config/model/nodes/proxmoxPrivileges";
 import { Faults } from "../../../simulation/faults";
 import { HetznerCloud } from "../../../simulation/hetzner/cloud";
 import { ProxmoxCluster } from "../../../simulation/proxmox/cluster";
 import { atlas, hostsSetting } from "../../../simulation/proxmox/home";
 import { migrateVm } from "../../../simulation/proxmox/migration";
-import { ownerPrivileges, ownerPrivilegesSetting } from "../../../simulation/proxmox/permissions";
+import { ownerPrivilegesSetting } from "../../../simulation/proxmox/permissions";
 import { changeSetting } from "../../../simulation/settings";
 import { type Declaration, ownerTools } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
@@ -72,10 +73,10 @@ async function refusals(
   tokens[hetznerToken] = "read";
   checkEnd(context, await command(), code, texts[1]);
   tokens[hetznerToken] = "read and write";
-  const privileges = ownerPrivileges.filter((privilege) => privilege !== "VM.PowerMgmt");
+  const privileges = requiredPrivileges.filter((privilege) => privilege !== "VM.PowerMgmt");
   changeSetting(cloud.store, ownerPrivilegesSetting, privileges);
   checkEnd(context, await command(), 1, '--privs "VM.PowerMgmt"');
-  changeSetting(cloud.store, ownerPrivilegesSetting, ownerPrivileges);
+  changeSetting(cloud.store, ownerPrivilegesSetting, requiredPrivileges);
   context.check("Hetzner has no object", kindsAt(cloud), []);
 }
 

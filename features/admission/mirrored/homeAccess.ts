@@ -1,21 +1,11 @@
+import { privateRanges } from "../../../config/base/specialNetworks";
 import { homeHostnames, homeNamespace, isHomeOnly } from "../../../config/model/network/homeAccess";
 import type { CoreSettings } from "../../../config/sections/settings";
 import { cel } from "../../../config/base/kubernetes/admissionPolicy";
 import { finding, findingsOf, type Parts, type Rule } from "../rule";
 import { ingressResources, routeResources } from "./pods";
 
-const privateRanges = cel([
-  "0.0.0.0/8",
-  "10.0.0.0/8",
-  "100.64.0.0/10",
-  "127.0.0.0/8",
-  "169.254.0.0/16",
-  "172.16.0.0/12",
-  "192.168.0.0/16",
-  "224.0.0.0/3",
-]);
-
-const isPublic = (source: string): string => `!${privateRanges}.exists(range, isCIDR(${source})
+const isPublic = (source: string): string => `!${cel(privateRanges)}.exists(range, isCIDR(${source})
   ? cidr(range).containsCIDR(string(${source})) : isIP(${source}) && cidr(range).containsIP(string(${source})))`;
 
 function serviceFindings({ spec }: Parts): string {

@@ -1,9 +1,10 @@
+import { privateRanges } from "../../../config/base/specialNetworks";
 import { homeNamespace } from "../../../config/model/network/homeAccess";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { formatJson, toStrings, valueAt } from "../../../config/base/values";
 import { programRule } from "../../engine/rule";
 import { checkEach } from "../../engine/unknown";
-import { isWithin, privateRanges } from "../../read/addresses";
+import { isWithin } from "../../read/addresses";
 import { eachObject, type KubernetesObject } from "../../read/kubernetesObjects";
 import { listAt } from "../../../config/base/lists";
 

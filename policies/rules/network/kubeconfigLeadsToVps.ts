@@ -1,6 +1,7 @@
+import { privateRanges } from "../../../config/base/specialNetworks";
 import { nameList } from "../../engine/nameList";
 import { parse } from "yaml";
-import { privateRanges, reach } from "../../read/addresses";
+import { reach } from "../../read/addresses";
 import { resourceRule } from "../../engine/rule";
 import { coreSetting } from "../../engine/siteSetting";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";

@@ -1,3 +1,8 @@
+import {
+  kubeSpanOverheadBytes,
+  minimumKubeSpanMtuBytes,
+} from "../../../config/model/network/mtuChain";
+import { standardMtuBytes } from "../../../config/sections/values/mtu";
 import { programMachines } from "../../read/programMachines";
 import { releaseOf } from "../../read/releases";
 import { type Program, programRule } from "../../engine/rule";
@@ -23,20 +28,20 @@ export const mtuFitsTheMesh = programRule(
       tunnelBytes: {
         type: "integer",
         minimum: 1,
-        default: 80,
+        default: kubeSpanOverheadBytes,
         description: "What the mesh adds to each packet, in bytes.",
       },
       standardMtuBytes: {
         type: "integer",
-        minimum: 1_280,
-        default: 1_500,
+        minimum: minimumKubeSpanMtuBytes,
+        default: standardMtuBytes,
         description: "MTU of a network that no node says otherwise of, in bytes.",
       },
     },
   },
-  (program, { tunnelBytes, standardMtuBytes }, report) => {
+  (program, { tunnelBytes, standardMtuBytes: assumedMtuBytes }, report) => {
     const machines = programMachines(program);
-    const underlays: number[] = [standardMtuBytes];
+    const underlays: number[] = [assumedMtuBytes];
     const meshes: number[] = [];
     const noteLinks = machines.map(({ ofKind }) => () => {
       const mtus = ofKind("LinkConfig").map((link) => link["mtu"]);
@@ -53,7 +58,7 @@ export const mtuFitsTheMesh = programRule(
       .filter(({ chartName }) => chartName === "cilium")
       .map((release) => () => {
         const mtu = release.value("MTU");
-        const mesh = meshes.length === 0 ? standardMtuBytes - tunnelBytes : Math.min(...meshes);
+        const mesh = meshes.length === 0 ? assumedMtuBytes - tunnelBytes : Math.min(...meshes);
         if (mtu === mesh) return;
         report({
           subject: release.subject,

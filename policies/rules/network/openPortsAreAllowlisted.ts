@@ -1,3 +1,4 @@
+import { minimumAdminPrefixLength } from "../../../config/base/specialNetworks";
 import { ipv4AddressCount, isWithin } from "../../read/addresses";
 import {
   clusterPorts,
@@ -37,20 +38,20 @@ const thresholds = {
     type: "integer",
     minimum: 1,
     maximum: 32,
-    default: 8,
+    default: minimumAdminPrefixLength.ipv4,
     description: "An IPv4 source with a shorter prefix, in bits, counts as the internet.",
   },
   shortestAdminPrefixIpv6: {
     type: "integer",
     minimum: 1,
     maximum: 128,
-    default: 20,
+    default: minimumAdminPrefixLength.ipv6,
     description: "An IPv6 source with a shorter prefix, in bits, counts as the internet.",
   },
   maximumAdminIpv4Addresses: {
     type: "integer",
     minimum: 1,
-    default: 16_777_216,
+    default: 2 ** (32 - minimumAdminPrefixLength.ipv4),
     description: "Most IPv4 addresses that an administrators' port may be open to.",
   },
 } as const;

@@ -1,3 +1,7 @@
+import {
+  heartbeatsPerElection,
+  maximumElectionMilliseconds,
+} from "../../../config/sections/values/etcdTiming";
 import { programMachines } from "../../read/programMachines";
 import { programRule } from "../../engine/rule";
 import { checkEach } from "../../engine/unknown";
@@ -25,13 +29,13 @@ export const etcdToleratesTheDistance = programRule(
       minimumElectionHeartbeats: {
         type: "integer",
         minimum: 1,
-        default: 5,
+        default: heartbeatsPerElection,
         description: "Fewest heartbeats that a leader may miss before another one is elected.",
       },
       maximumElectionMilliseconds: {
         type: "integer",
         minimum: 1,
-        default: 50_000,
+        default: maximumElectionMilliseconds,
         description: "Longest election timeout that etcd takes, in milliseconds.",
       },
     },

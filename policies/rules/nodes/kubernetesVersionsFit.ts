@@ -2,9 +2,14 @@ import { tagOf } from "../../read/images";
 import { programMachines } from "../../read/programMachines";
 import { type Program, programRule } from "../../engine/rule";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { collectUnknowns } from "../../engine/unknown";
-import { formatJson, toText, valueAt } from "../../../config/base/values";
-import { parseVersion } from "../../../config/base/versions";
+import { collectUnknowns, known } from "../../engine/unknown";
+import { formatJson, textOrEmpty, toText, valueAt } from "../../../config/base/values";
+import {
+  kubeletMinorsBehind,
+  parseVersion,
+  supportedVersions,
+  talosReleaseOf,
+} from "../../../config/base/versions";
 
 const controlPlaneImages = ["apiServer", "controllerManager", "scheduler"] as const;
 
@@ -14,9 +19,20 @@ function minorOf(text: string): number {
   return major === 1 && [version, `v${version}`].includes(text) ? minor : Number.NaN;
 }
 
-function clusterVersion({ inputs }: Program): unknown {
+function clusterSetting({ inputs }: Program, key: string): unknown {
   const cluster = inputs.find(({ type }) => type === resourceType.hybridCluster);
-  return cluster && valueAt(cluster.props["cluster"], "kubernetesVersion");
+  return cluster && valueAt(cluster.props["cluster"], key);
+}
+
+const minorsIn = (versions: readonly string[]): readonly number[] =>
+  versions.map((version) => parseVersion(version).minor);
+
+const minorsOfAnyTalos = minorsIn(supportedVersions.flatMap(({ kubernetes }) => kubernetes));
+
+/** The minor versions of Kubernetes that the cluster's Talos supports; none if its version is unknown. */
+function minorsOfTalos(program: Program): readonly number[] {
+  const talos = known(() => clusterSetting(program, "talosVersion"))?.value;
+  return minorsIn(talosReleaseOf(textOrEmpty(talos))?.kubernetes ?? []);
 }
 
 /** Kubernetes supports no kubelet that is newer than the API server, or much older. */
@@ -32,36 +48,39 @@ export const kubernetesVersionsFit = programRule(
       oldestMinor: {
         type: "integer",
         minimum: 1,
-        default: 31,
-        description: "Oldest minor version of Kubernetes 1.x that this Talos supports.",
+        default: Math.min(...minorsOfAnyTalos),
+        description: "Oldest minor version of Kubernetes 1.x, if the cluster's Talos supports it.",
       },
       newestMinor: {
         type: "integer",
         minimum: 1,
-        default: 36,
-        description: "Newest minor version of Kubernetes 1.x that this Talos supports.",
+        default: Math.max(...minorsOfAnyTalos),
+        description: "Newest minor version of Kubernetes 1.x, if the cluster's Talos supports it.",
       },
       kubeletMinorsBehind: {
         type: "integer",
         minimum: 0,
-        default: 3,
+        default: kubeletMinorsBehind,
         description: "Minor versions that a kubelet may be older than its API server.",
       },
     },
   },
-  (program, { oldestMinor, newestMinor, kubeletMinorsBehind }, report) => {
+  (program, settings, report) => {
     collectUnknowns([
       () => {
-        const version = clusterVersion(program);
+        const version = clusterSetting(program, "kubernetesVersion");
         if (version === undefined) return;
         const minor = minorOf(toText(version));
+        const supported = minorsOfTalos(program);
+        const oldestMinor = Math.max(settings.oldestMinor, supported[0] ?? 0);
+        const newestMinor = Math.min(settings.newestMinor, supported.at(-1) ?? Infinity);
         if (minor >= oldestMinor && minor <= newestMinor) return;
         const actual = `Kubernetes is ${formatJson(version)}`;
         const expected = `an exact version from v1.${oldestMinor} to v1.${newestMinor}`;
         report({ subject: "cluster", actual, expected });
       },
       ...programMachines(program).flatMap(({ subject, urn, setting }) => {
-        const wanted = String(clusterVersion(program));
+        const wanted = String(clusterSetting(program, "kubernetesVersion"));
         const tagAt = (...path: readonly string[]): string | undefined => {
           const image = setting(undefined, ...path, "image");
           return image === undefined ? undefined : (tagOf(toText(image)) ?? "none");
@@ -76,8 +95,8 @@ export const kubernetesVersionsFit = programRule(
             const tag = tagAt("machine", "kubelet");
             if (tag === undefined) return;
             const behind = minorOf(wanted) - minorOf(tag);
-            if (behind >= 0 && behind <= kubeletMinorsBehind) return;
-            const expected = `${wanted}, or ${kubeletMinorsBehind} minor versions older at most`;
+            if (behind >= 0 && behind <= settings.kubeletMinorsBehind) return;
+            const expected = `${wanted}, or ${settings.kubeletMinorsBehind} minor versions older at most`;
             report({ subject, actual: `kubelet is ${tag}`, expected, urn });
           },
         ];

@@ -1,9 +1,8 @@
+import { upstreamUrlOf } from "../../../config/model/nodes/registries";
 import { machineOf } from "../../read/machines";
 import { resourceRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
 import { elementReaders, isRecord, formatJson, valueAt } from "../../../config/base/values";
-
-const upstreamHosts: Readonly<Record<string, string>> = { "docker.io": "registry-1.docker.io" };
 
 /** Endpoints of a mirror as texts. */
 const endpointsOf = (mirror: unknown): readonly string[] =>
@@ -26,7 +25,7 @@ export const mirrorsFallBackToUpstream = resourceRule(
     const machine = machineOf(resource);
     if (machine === undefined) return;
     const check = (registry: string, mirror: unknown): void => {
-      const upstream = `https://${upstreamHosts[registry] ?? registry}`;
+      const upstream = upstreamUrlOf(registry);
       const endpoints = endpointsOf(mirror);
       const subject = `${machine.subject} mirror of ${registry}`;
       const last = endpoints.at(-1)?.replace(/\/(?:v2\/?)?$/, "");

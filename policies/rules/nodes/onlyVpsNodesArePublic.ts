@@ -1,6 +1,7 @@
+import { privateRanges } from "../../../config/base/specialNetworks";
 import { nameList } from "../../engine/nameList";
 import type { PolicyResource } from "@pulumi/policy";
-import { privateRanges, reach } from "../../read/addresses";
+import { reach } from "../../read/addresses";
 import { ancestors } from "../../read/ancestry";
 import { clusterNodes, nodeSubject, nodeText } from "../../read/clusterNodes";
 import { type Report, stackRule } from "../../engine/rule";

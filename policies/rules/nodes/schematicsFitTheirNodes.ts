@@ -1,4 +1,5 @@
-import { instanceTypeKey, instanceTypes } from "../../../config/model/nodes/labels";
+import { siteLabelKey } from "../../../config/base/kubernetes/siteLabel";
+import { gpuLabelKey, instanceTypeKey, instanceTypes } from "../../../config/model/nodes/labels";
 import { installerOf, installImage } from "../../read/installers";
 import { programMachines } from "../../read/programMachines";
 import { nameList } from "../../engine/nameList";
@@ -31,7 +32,7 @@ export const schematicsFitTheirNodes = programRule(
       // `nodes-run-one-talos-version` reports it.
       if (installer === undefined) return;
       const label = (key: string): unknown => setting(undefined, "machine", "nodeLabels", key);
-      const place = site ?? String(label("hybrid.cluster/site"));
+      const place = site ?? String(label(siteLabelKey));
       const isOwn = label(instanceTypeKey) === instanceTypes.nobody;
       const platform = isOwn ? "metal" : platforms[place];
       if (platform !== undefined && installer.platform !== platform) {
@@ -40,7 +41,7 @@ export const schematicsFitTheirNodes = programRule(
       }
       // Each existing machine has the extensions for its own hardware.
       if (isOwn || ownSchematics.includes(name)) return;
-      const kind = [place, label("nvidia.com/gpu") === "true", ltsDrivers.includes(name)].join();
+      const kind = [place, label(gpuLabelKey) === "true", ltsDrivers.includes(name)].join();
       const { schematic } = installer;
       const first = schematics.get(kind);
       if (first === undefined) schematics.set(kind, { subject, schematic });

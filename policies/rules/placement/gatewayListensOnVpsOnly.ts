@@ -1,3 +1,4 @@
+import { siteLabelKey } from "../../../config/base/kubernetes/siteLabel";
 import { type Release, releaseOf } from "../../read/releases";
 import { releaseRule } from "../../engine/releaseRule";
 import type { Report } from "../../engine/rule";
@@ -26,7 +27,7 @@ function checkListeningNodes(cilium: Release, entrySite: string, report: Report)
     return;
   }
   const labels = cilium.value("gatewayAPI.hostNetwork.nodes.matchLabels");
-  if (isRecord(labels) && labels["hybrid.cluster/site"] === entrySite) return;
+  if (isRecord(labels) && labels[siteLabelKey] === entrySite) return;
   const actual = `the gateway listens on nodes with labels ${formatJson(labels)}`;
   report({ subject, actual, expected: `${nodes} only`, fix });
 }

@@ -1,4 +1,5 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
+import { slotOf } from "../../../config/model/nodes/iommuGroup";
 import { currentStack } from "../../engine/currentStack";
 import { nodeOf } from "../../read/ancestry";
 import { declaresPciDevice } from "../../read/pciDevices";
@@ -15,14 +16,10 @@ interface Device {
 }
 
 const missingDomain = /^(?=[0-9a-f]{2}:[0-9a-f]{2}(?:\.|$))/;
-const pciFunction = /\.[0-7]$/;
 
 /** `01:00`, `0000:01:00` and `0000:01:00.0` are one card. */
 function addressOf(host: unknown, address: unknown): string {
-  const card = toText(address)
-    .toLowerCase()
-    .replace(missingDomain, "0000:")
-    .replace(pciFunction, "");
+  const card = slotOf(toText(address).toLowerCase().replace(missingDomain, "0000:"));
   return `${toText(host)} ${card}`;
 }
 

@@ -1,3 +1,4 @@
+import { gpuLabelKey as gpu } from "../../../config/model/nodes/labels";
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { featureOf } from "../../read/ancestry";
 import { eligibleNodes, isOnGpu, nodeList, type ProgramNode } from "../../read/placement";
@@ -8,8 +9,6 @@ import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { toText, valueAt } from "../../../config/base/values";
 import { someContainer, type Workload } from "../../read/workloads";
 import type { Program } from "../../engine/rule";
-
-const gpu = "nvidia.com/gpu";
 
 function asksForGpu({ podSpec }: Workload): boolean {
   return someContainer(podSpec, (container) =>

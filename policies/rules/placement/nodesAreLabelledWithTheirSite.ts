@@ -1,12 +1,14 @@
+import { siteLabelKey } from "../../../config/base/kubernetes/siteLabel";
+import { instanceTypeKey, instanceTypes } from "../../../config/model/nodes/labels";
 import { type NodeMachine, programMachines } from "../../read/programMachines";
 import { programRule, type Report } from "../../engine/rule";
 import { formatJson } from "../../../config/base/values";
 import { checkEach } from "../../engine/unknown";
 
-/** By site. The first one is named in messages. */
-const instanceTypes = new Map([
-  ["vps", ["vps"]],
-  ["home", ["proxmox-vm", "machine"]],
+/** The first one is named in messages. */
+const typesBySite = new Map<string, readonly string[]>([
+  ["vps", [instanceTypes.hetzner]],
+  ["home", [instanceTypes.proxmox, instanceTypes.nobody]],
 ]);
 
 function checkLabels({ subject, urn, site, setting }: NodeMachine, report: Report): void {
@@ -17,15 +19,15 @@ function checkLabels({ subject, urn, site, setting }: NodeMachine, report: Repor
     report({ subject, actual: `label ${key} is ${formatJson(value)}`, expected, urn });
   };
 
-  const sites = site === undefined ? [...instanceTypes.keys()] : [site];
-  expect("hybrid.cluster/site", sites.join(" or "), (value) => sites.includes(value));
+  const sites = site === undefined ? [...typesBySite.keys()] : [site];
+  expect(siteLabelKey, sites.join(" or "), (value) => sites.includes(value));
   expect("topology.kubernetes.io/region", "a region", (value) => value !== "");
   expect("topology.kubernetes.io/zone", "a zone", (value) => value !== "");
 
-  const types = instanceTypes.get(site ?? String(labelOf("hybrid.cluster/site"))) ?? [];
+  const types = typesBySite.get(site ?? String(labelOf(siteLabelKey))) ?? [];
   const [usualType] = types;
   if (usualType === undefined) return;
-  expect("node.kubernetes.io/instance-type", usualType, (value) => types.includes(value));
+  expect(instanceTypeKey, usualType, (value) => types.includes(value));
 }
 
 /**

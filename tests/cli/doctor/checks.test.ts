@@ -9,9 +9,8 @@ import { upCommand } from "../../../cli/commands/up/definition";
 import { formatText } from "../../../cli/health/checks/report";
 import { exitCode, runChecks } from "../../../cli/health/checks/runChecks";
 import { coreChecks } from "../../../cli/health/doctor";
-import { requiredPrivileges } from "../../../cli/health/doctor/proxmoxToken";
 import { extended } from "../../../cli/stack/context";
-import { ownerPrivileges } from "../../../simulation/proxmox/permissions";
+import { requiredPrivileges } from "../../../config/model/nodes/proxmoxPrivileges";
 import { certificateAuthority } from "../../support/controlPlanes";
 import { stateText } from "../../support/fakePulumi";
 import { ran } from "../../support/runHybrid";
@@ -79,9 +78,8 @@ describe("the check of the Hetzner tokens", () => {
 });
 
 describe("the check of the Proxmox token", () => {
-  it("requires the same privileges as docs/start/production.md and the lab", async () => {
+  it("requires the same privileges as docs/start/production.md", async () => {
     expect(outcomes(await check("proxmox"))).toEqual(["ok proxmoxApiToken"]);
-    expect([...requiredPrivileges].toSorted()).toEqual(ownerPrivileges.toSorted());
     const page = readFileSync(path.join(__dirname, "../../../docs/start/production.md"), "utf8");
     const [, role = ""] = /pveum role add hybrid --privs "([^"]+)"/.exec(page) ?? [];
     expect(role.match(/[\w.]+/g)?.toSorted()).toEqual([...requiredPrivileges].toSorted());

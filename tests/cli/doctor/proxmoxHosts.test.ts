@@ -1,4 +1,4 @@
-import { requiredPrivileges } from "../../../cli/health/doctor/proxmoxToken";
+import { requiredPrivileges } from "../../../config/model/nodes/proxmoxPrivileges";
 import { homeNode } from "../../support/settings";
 import { checkContext, outcomes, runCheck, secrets } from "./checkContext";
 import { VendorStub } from "./vendorStub";

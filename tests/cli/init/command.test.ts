@@ -6,6 +6,7 @@ import { parse } from "yaml";
 import { trialSummaryOf } from "../../../cli/commands/init/summary";
 import { decrypt, encrypt, readIdentities } from "../../../cli/backups/state/encryption";
 import { loadBackupSettings } from "../../../cli/backups/state/settings";
+import { requiredPrivileges } from "../../../config/model/nodes/proxmoxPrivileges";
 import { optionWords } from "../../support/optionWords";
 import { Draft } from "../../../cli/commands/init/draft";
 import { Stacks } from "../../../cli/deploy/interview/backend";
@@ -15,7 +16,7 @@ import { PassphraseCipher } from "../../../config/base/secrets/passphraseCipher"
 import { outputOf } from "../../../config/base/processes";
 import { runPulumi } from "../../../config/base/pulumi/process";
 import { program, root } from "../../../config/base/root";
-import { ownerPrivileges, ownerPrivilegesSetting } from "../../../simulation/proxmox/permissions";
+import { ownerPrivilegesSetting } from "../../../simulation/proxmox/permissions";
 import { changeSetting } from "../../../simulation/settings";
 import { readmeStackFile } from "../../support/readme";
 import { fakeMachine, runHybrid } from "../../support/runHybrid";
@@ -72,7 +73,7 @@ it("leads through the hybrid shape on a terminal, with a wrong token, a missing 
   changeSetting(
     store,
     ownerPrivilegesSetting,
-    ownerPrivileges.filter((one) => one !== "SDN.Use"),
+    requiredPrivileges.filter((one) => one !== "SDN.Use"),
   );
 
   const first = start();
@@ -97,7 +98,7 @@ it("leads through the hybrid shape on a terminal, with a wrong token, a missing 
 
   const second = start();
   await second.see("lacks SDN.Use");
-  changeSetting(store, ownerPrivilegesSetting, ownerPrivileges);
+  changeSetting(store, ownerPrivilegesSetting, requiredPrivileges);
   await second.press("After the fix");
   await second.press("Free addresses");
   await second.type("Your e-mail address", "me@mine.test");

@@ -132,19 +132,19 @@ const etcd = (heartbeat: unknown, election: unknown) =>
       },
     }),
   );
-const expected = "200 ms or more, and 5 heartbeats to 50000 ms";
+const expected = "200 ms or more, and 10 heartbeats to 50000 ms";
 
 describeRule(etcdToleratesTheDistance, {
   accepts: [
     { of: "timings for the Internet", resources: [node("a"), etcd("250", "2500")] },
-    { of: "the shortest ones", resources: [node("a"), etcd("200", "1000")] },
+    { of: "the shortest ones", resources: [node("a"), etcd("200", "2000")] },
     { of: "the longest ones", resources: [node("a"), etcd("1000", "50000")] },
     { of: "a worker", resources: [node("a", { role: "worker" }), patched("machine: {}")] },
   ],
   reports: [
     ...[
       { heartbeat: "199", election: "2500" },
-      { heartbeat: "250", election: "1249" },
+      { heartbeat: "250", election: "2499" },
       { heartbeat: "250", election: "50001" },
       { heartbeat: "slow", election: "2500" },
     ].map(({ heartbeat, election }) => ({

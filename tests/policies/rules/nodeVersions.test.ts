@@ -117,9 +117,9 @@ describeRule(schematicsFitTheirNodes, {
   leavesUnchecked: [{ of: "an unknown patch", resources: [configuration("a", [unknown])] }],
 });
 
-const versioned = (kubernetesVersion: unknown): Subject => ({
+const versioned = (kubernetesVersion: unknown, talosVersion?: unknown): Subject => ({
   ...cluster,
-  inputs: { cluster: { kubernetesVersion } },
+  inputs: { cluster: { kubernetesVersion, ...(talosVersion !== undefined && { talosVersion }) } },
 });
 const kubelet = (tag: string): Subject =>
   configuration("a", [`machine: { kubelet: { image: "ghcr.io/siderolabs/kubelet:${tag}" } }`]);
@@ -133,9 +133,17 @@ describeRule(kubernetesVersionsFit, {
       of: `a kubelet of ${tag}`,
       resources: [versioned("v1.36.3"), kubelet(tag)],
     })),
+    { of: "the oldest Kubernetes of Talos 1.13", resources: [versioned("v1.31.0", "v1.13.9")] },
+    { of: "the oldest Kubernetes of Talos 1.14", resources: [versioned("v1.33.0", "v1.14.0")] },
+    { of: "an unknown Talos", resources: [versioned("v1.31.0", unknown)] },
     { of: "no cluster", resources: [] },
   ],
   reports: [
+    {
+      of: "a Kubernetes that only an older Talos supports",
+      resources: [versioned("v1.32.9", "v1.14.0")],
+      findings: ['cluster: Kubernetes is "v1.32.9", expected an exact version from v1.33 to v1.36'],
+    },
     ...["v1.30.9", "v1.37.0", "v1.36", "latest", "v2.36.1"].map((version) => ({
       of: version,
       resources: [versioned(version)],
