@@ -1,3 +1,4 @@
+import { laterNumbers } from "../../config/deployed/changes/changedKeys";
 import { settingOf } from "../../config/sections/backup";
 import type { BucketSettings } from "../../config/sections/bucket";
 import { archiveKey, archiveKeySecret } from "../../config/model/backups/archive";
@@ -15,9 +16,6 @@ import { statedValues } from "../keys/storedValues";
 import { bucketFolder } from "../uploads/bucketUpload";
 import { repositoryKey } from "./key";
 import { platformSecret } from "./names";
-
-/** How far the number of the deployed key is searched beyond that of the stack file. */
-const laterNumbers = 20;
 
 /** A derived key with which the backups in a folder are encrypted. */
 interface BackupKey {

@@ -18,7 +18,7 @@ export function masked(text: string, mask: string, { anywhere, quoted = [] }: Hi
       .flatMap((form) => [form, JSON.stringify(form).slice(1, -1)])
       .filter((form) => /[\p{L}\d]/u.test(form) && text.includes(form))
       .toSorted((left, right) => right.length - left.length)
-      .map((form) => form.replaceAll(/\W/g, "\\$&"));
+      .map((form) => RegExp.escape(form));
     return `(?<![a-zA-Z0-9])(?:${patterns.join("|") || "(?!)"})(?![a-zA-Z0-9])`;
   };
   const value = anyOf(quoted);

@@ -1,11 +1,11 @@
+import { splitWords } from "../../config/base/splitWords";
+
 /* What the images of CloudNativePG contain. */
 
 export const officialRepository = "ghcr.io/cloudnative-pg/postgresql";
 
-const wordsIn = (text: string): readonly string[] => text.trim().split(/\s+/);
-
 /** Those of PostgreSQL 15 to 18, and the two that the variant `standard` adds. */
-export const extensions = wordsIn(`
+export const extensions = splitWords(`
 adminpack amcheck autoinc bloom btree_gin btree_gist citext cube dblink dict_int dict_xsyn earthdistance file_fdw
 fuzzystrmatch hstore insert_username intagg intarray isn lo ltree moddatetime old_snapshot pageinspect
 pg_buffercache pg_freespacemap pg_logicalinspect pg_prewarm pg_stat_statements pg_surgery pg_trgm pg_visibility
@@ -13,7 +13,7 @@ pg_walinspect pgaudit pgcrypto pgrowlocks pgstattuple plpgsql postgres_fdw refin
 tsm_system_rows tsm_system_time unaccent uuid-ossp vector xml2`);
 
 /** The locales of glibc 2.36 with UTF-8. Later releases add a few minority languages. */
-export const locales = wordsIn(`
+export const locales = splitWords(`
 aa_DJ aa_ER aa_ET af_ZA agr_PE ak_GH am_ET an_ES anp_IN ar_AE ar_BH ar_DZ ar_EG ar_IN ar_IQ ar_JO ar_KW ar_LB ar_LY
 ar_MA ar_OM ar_QA ar_SA ar_SD ar_SS ar_SY ar_TN ar_YE as_IN ast_ES ayc_PE az_AZ az_IR be_BY bem_ZM ber_DZ ber_MA
 bg_BG bhb_IN bho_IN bho_NP bi_VU bn_BD bn_IN bo_CN bo_IN br_FR brx_IN bs_BA byn_ER ca_AD ca_ES ca_FR ca_IT ce_RU

@@ -2,8 +2,8 @@ import { nodeAnnotation } from "../../../components/backup/claims/search";
 import { mergeJson, objectAt } from "../../../config/base/json";
 import { fieldManager } from "../../../config/base/kubernetes/fieldManager";
 import { parseQuantity } from "../../../config/base/quantity";
+import { uniqueBy } from "../../../config/base/uniqueBy";
 import { allowancesOf } from "../../../config/model/cluster/clusterAllowances";
-import { uniqueBy } from "../../base/uniqueBy";
 import { hetznerClasses, roomOfClaim } from "../../stack/cluster/hetznerClaims";
 import {
   nameOf,

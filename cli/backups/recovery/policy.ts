@@ -9,6 +9,7 @@ import { backupNamespace } from "../../../config/model/backups/server";
 import {
   admissionPolicy,
   cel,
+  isAmong,
   type Refusal,
 } from "../../../config/base/kubernetes/admissionPolicy";
 import { tenantAccount } from "../../../features/gitops/requests";
@@ -29,9 +30,6 @@ export const waitsAsWhole = ({ parts, stores, exportsOf }: Waiting): boolean =>
   stores.length > 0 ||
   exportsOf !== undefined ||
   parts.some(({ kind, isShared }) => kind !== "claim" || isShared);
-
-const isAmong = (expression: string, texts: readonly string[]): string =>
-  texts.length === 0 ? "false" : `${expression} in ${cel(texts)}`;
 
 const mounts = (claims: readonly string[], spec = "spec"): string =>
   `dyn(object).${spec}.?volumes.orValue([]).exists(v, has(v.persistentVolumeClaim)

@@ -1,3 +1,4 @@
+import { uniqueBy } from "../../../config/base/uniqueBy";
 import { backupFolder } from "../../../config/model/backups/destination";
 import { objectsSuffix, storagePaths } from "../../../config/model/backups/objects";
 import { type Json, type JsonObject, objectAt, objectsAt } from "../../../config/base/json";
@@ -8,7 +9,6 @@ import {
   isTemporaryCluster,
   namespace as databaseNamespace,
 } from "../../../features/postgres/databases";
-import { uniqueBy } from "../../base/uniqueBy";
 import { generatedVolumeName } from "../../stack/vendors/diskIdentity";
 import { scratchClaim } from "../data/testRecord";
 import { lastUntil, readSealed, timedFiles } from "../loss/files";

@@ -1,6 +1,6 @@
+import { uniqueBy } from "../../../config/base/uniqueBy";
 import { isOwnMachine } from "../../../config/model/nodes/topology";
 import type { NodeSettings } from "../../../config/sections/settings";
-import { uniqueBy } from "../../base/uniqueBy";
 import { NotYet } from "../../base/wait";
 import { type Destruction, remainsIn } from "../../stack/state/destruction";
 import type { StackContext } from "../../stack/context";

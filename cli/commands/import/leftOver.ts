@@ -1,3 +1,4 @@
+import { splitWords } from "../../../config/base/splitWords";
 import { isRecord, ownValue, textOrEmpty, valueAt } from "../../../config/base/values";
 import { asMap, type ComposeFile, type Entries } from "./composeFile";
 import { capabilitiesOf, seconds } from "./container";
@@ -18,9 +19,7 @@ import { hasProxyRules } from "./web";
 
 /* Every key is carried over, has a counterpart that needs no setting, or is reported here. */
 
-const words = (text: string): string[] => text.trim().split(/\s+/);
-
-const carried = words(`
+const carried = splitWords(`
   cap_add command configs container_name depends_on entrypoint env_file environment expose healthcheck
   image links mem_limit mem_reservation ports profiles secrets shm_size stop_grace_period user volumes
   deploy.replicas deploy.resources.limits.memory deploy.resources.reservations.memory`);
@@ -131,7 +130,7 @@ function keptEffects(
     own,
     valueAt(compose.content, "networks", name),
   ]);
-  const switches = words("init privileged read_only stdin_open tty");
+  const switches = splitWords("init privileged read_only stdin_open tty");
   return {
     ...Object.fromEntries(switches.map((key) => [key, /^(false|no|off)$/i.test(text(key))])),
     cap_add: !isStep,
@@ -191,7 +190,7 @@ export function noteLeftOver(
     [...keys].filter((key) => !carried.includes(key)).map((key) => [key, kept[key] === true]),
   );
   if (!servicesOfPod(pod).includes(service)) {
-    const read = words(
+    const read = splitWords(
       "container_name depends_on env_file environment expose healthcheck restart secrets volumes",
     );
     if (service === pod.vpn) read.push("cap_add", "devices", "labels", "ports");
@@ -225,7 +224,7 @@ export function noteLeftOver(
 
 /** What the compose file has besides its services. */
 export function leftOverOfFile({ content }: ComposeFile): readonly string[] {
-  const read = words("configs name networks secrets services version volumes");
+  const read = splitWords("configs name networks secrets services version volumes");
   return Object.keys(content)
     .filter((key) => !read.includes(key) && !key.startsWith("x-"))
     .map((key) =>

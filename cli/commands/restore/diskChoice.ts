@@ -1,10 +1,10 @@
 import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
+import { uniqueBy } from "../../../config/base/uniqueBy";
 import type { Change } from "../../../config/problems/fix";
 import { type ClusterStorage, clusterOf, type Loss } from "../../backups/loss/loss";
 import type { UndecidedDisk } from "../../backups/loss/record";
 import type { MomentOptions } from "../../backups/recovery/moments";
 import { diskTitle } from "../../backups/recovery/offeredDisks";
-import { uniqueBy } from "../../base/uniqueBy";
 import { findNamed, namespaceOf, qualifiedName, storageClassOf } from "../../stack/cluster/objects";
 import type { DiskChoice, DiskFates } from "./disks";
 import type { Namesake } from "./namesakes";

@@ -9,6 +9,7 @@ import type { Proxmox } from "../../stack/vendors/proxmox";
 import {
   certificateFault,
   fingerprintLines,
+  pinnedTo,
   requireFingerprint,
   rootOf,
   type ServedCertificate,
@@ -138,17 +139,16 @@ export async function askProxmoxAccount(
   const { proxmoxFingerprint, proxmoxInsecure } = interview.setting.options;
   refuseSeveral({ "proxmox-fingerprint": proxmoxFingerprint, "proxmox-insecure": proxmoxInsecure });
   const served = await askEndpoint(interview, knownRoot);
-  const { endpoint, certificate, isTrusted } = served;
+  const { endpoint, isTrusted } = served;
   const insecure = !isTrusted && proxmoxInsecure === true;
   const isNew = !isTrusted && !insecure;
   const keptRoot = insecure ? undefined : knownRoot;
   if (isNew) await confirmCertificate(interview, served);
   const read = async (answer: string): Promise<Proxmox> => {
-    const trusting = (ca: string | undefined): Proxmox =>
-      proxmox.withLogin({ endpoint, insecure, ca, token: tokenIn(answer) });
-    const account = trusting(isNew ? certificate.toString() : keptRoot);
+    const login = { endpoint, insecure, ca: keptRoot, token: tokenIn(answer) };
+    const account = proxmox.withLogin(isNew ? { ...login, ...pinnedTo(served) } : login);
     await requirePrivileges(account, requiredPrivileges);
-    return isNew ? trusting(await rootOf(served, account)) : account;
+    return isNew ? proxmox.withLogin({ ...login, ca: await rootOf(served, account) }) : account;
   };
   return interview.secret("proxmoxTokenFile", read, () => {
     showSetup(interview);

@@ -6,6 +6,7 @@ import { StackSecrets } from "../../stack/project/stackSecrets";
 import {
   certificateFault,
   fingerprintLines,
+  pinnedTo,
   requireFingerprint,
   rootOf,
   type ServedCertificate,
@@ -71,15 +72,14 @@ export async function renewProxmoxTrust(
   });
   if (!served) return false;
   const { proxmox } = invocation.settings.sites.home;
-  const { endpoint, insecure } = proxmox;
+  const { insecure } = proxmox;
   if (served.isTrusted && !insecure) return false;
   if (!(await isConfirmed(invocation, served, insecure))) return false;
 
   new StackSecrets(invocation).refuseMisreadValues();
-  const pinned = { endpoint, insecure: false, ca: served.certificate.toString() };
   const account = invocation.proxmox.withLogin({
     ...(await invocation.proxmox.login()),
-    ...pinned,
+    ...pinnedTo(served),
   });
   const ca = served.isTrusted ? undefined : await rootOf(served, account);
   await changeSettings(invocation, trustChanges(proxmox, { insecure: false, ca }));

@@ -8,6 +8,7 @@ import {
   objectsAt,
   textAt,
 } from "../../../config/base/json";
+import { uniqueBy } from "../../../config/base/uniqueBy";
 import { ownValue } from "../../../config/base/values";
 import { type OfferedKey, offeredKeys, splitOffer } from "../../../policies/engine/stackFileLine";
 
@@ -25,7 +26,7 @@ function union(first: Json | undefined, second: Json): Json {
 /** The last item for each rule and resource, so that an offer renews an expired exemption. */
 function distinctExemptions(exemptions: readonly JsonObject[]): readonly JsonObject[] {
   const keyOf = (item: JsonObject): string => `${textAt(item, "rule")} ${textAt(item, "resource")}`;
-  return [...new Map(exemptions.map((item) => [keyOf(item), item])).values()];
+  return uniqueBy(exemptions, keyOf);
 }
 
 /** A section of the stack file with offered parts. An offered list has the items of the section, except for that of the exemptions. */

@@ -1,5 +1,6 @@
 import { isIPv4 } from "node:net";
 import { type Json, objectsAt, textAt } from "../../../config/base/json";
+import { uniqueBy } from "../../../config/base/uniqueBy";
 import { terminatesTls } from "../../../config/model/network/gatewayListeners";
 import { homeAccessOf, homeHostnames } from "../../../config/model/network/homeAccess";
 import {
@@ -15,7 +16,6 @@ import { isDecrypted, secretMask } from "../../../config/problems/decrypted";
 import type { Settings } from "../../../config/sections/settings";
 import { wildcardLosses } from "../../../config/model/dns/wildcardLosses";
 import { table } from "../../base/terminal/table";
-import { uniqueBy } from "../../base/uniqueBy";
 
 export const deployedAddresses = (outputs: Json): ReadonlyMap<string, string> =>
   new Map(

@@ -4,6 +4,7 @@ import type { PersistentVolumeClaim } from "../../../config/base/kubernetes/kind
 import { messageOf } from "../../../config/base/messageOf";
 import { isMachineResource, resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { mayConnectTo } from "../../../config/base/pulumi/simulatedRun";
+import { uniqueBy } from "../../../config/base/uniqueBy";
 import { hasVendor } from "../../../config/model/nodes/topology";
 import { allowancesIn } from "../../../config/model/storage/allowanceQuota";
 import {
@@ -17,7 +18,6 @@ import {
   missingRooms,
   type NamespaceRoom,
 } from "../../../config/model/storage/allowances";
-import { uniqueBy } from "../../base/uniqueBy";
 import { allowanceQuotas, hetznerClasses, roomOfClaim } from "../../stack/cluster/hetznerClaims";
 import { isDeleted, nameOf, qualifiedName, requestedSize } from "../../stack/cluster/objects";
 import { isDisposableClass } from "../../stack/cluster/storageClasses";

@@ -1,5 +1,6 @@
 import { imageGiB, platformGiB, usualImageGiB } from "../../../catalog/apps/imageSizes";
 import type { PersistentVolumeClaim } from "../../../config/base/kubernetes/kinds/builtIn";
+import { uniqueBy } from "../../../config/base/uniqueBy";
 import { ownValue } from "../../../config/base/values";
 import { resolvedAppsOf } from "../../../config/model/apps/resolved";
 import { messageOf } from "../../../config/base/messageOf";
@@ -11,7 +12,6 @@ import { hasVendor, isUntainted, isVm } from "../../../config/model/nodes/topolo
 import { parseQuantity } from "../../../config/base/quantity";
 import type { Settings } from "../../../config/sections/settings";
 import { UnavailableError } from "../../base/unavailableError";
-import { uniqueBy } from "../../base/uniqueBy";
 import { phaseOf, qualifiedName, requestedSize } from "../../stack/cluster/objects";
 import { type Check, type CheckContext, type Finding, ok, unknown, warning } from "../checks/check";
 import { deployedCluster } from "./deployedCluster";

@@ -7,9 +7,9 @@ import type {
   StatefulSet,
 } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { PostgresCluster } from "../../../config/base/kubernetes/kinds/cloudNativePg";
+import { uniqueBy } from "../../../config/base/uniqueBy";
 import { databaseLabel } from "../../../config/model/cluster/claimBackups";
 import { sum } from "../../../config/base/sum";
-import { uniqueBy } from "../../base/uniqueBy";
 import {
   conditionOf,
   controllerOf,

@@ -6,7 +6,7 @@ import { messageOf } from "../../../config/base/messageOf";
 import type { Change } from "../../../config/problems/fix";
 import { curlCommand, NoResponseError, trusting } from "../../base/http/request";
 import { UnavailableError } from "../../base/unavailableError";
-import type { Proxmox, ProxmoxTrust } from "./proxmox";
+import type { Proxmox, ProxmoxLogin, ProxmoxTrust } from "./proxmox";
 
 /*
  * Proxmox VE serves only the certificate of the host, which it renews every two years. It returns its root only to a
@@ -109,11 +109,21 @@ export function requireFingerprint(
   );
 }
 
+/** Trusts a certificate that the owner has confirmed, until its root is known. */
+export const pinnedTo = ({
+  endpoint,
+  certificate,
+}: ServedCertificate): Omit<ProxmoxLogin, "token"> => ({
+  endpoint,
+  insecure: false,
+  ca: certificate.toString(),
+});
+
 /**
  * The root of a certificate that the owner has confirmed, in PEM. For one of the owner's own authority, it is the last
  * certificate of the served chain.
  *
- * @param account whose `ca` is that certificate
+ * @param account whose login is `pinnedTo` that certificate
  */
 export async function rootOf(
   { certificate, issuers }: ServedCertificate,

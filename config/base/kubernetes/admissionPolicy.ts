@@ -88,3 +88,7 @@ export function admissionPolicy(policy: AdmissionPolicy): readonly PlannedObject
     })),
   });
 }
+
+/** CEL that tests whether an expression is one of some texts. */
+export const isAmong = (expression: string, texts: readonly string[]): string =>
+  texts.length === 0 ? "false" : `${expression} in ${cel(texts)}`;

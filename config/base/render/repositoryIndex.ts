@@ -13,7 +13,7 @@ export const parseTexts = (text: string): unknown =>
 
 /** The lines of one chart in an index as Helm writes it. Parsing a whole index can take a minute. */
 function sectionOf(index: string, chart: string): string | undefined {
-  const name = chart.replaceAll(/\W/g, "\\$&");
+  const name = RegExp.escape(chart);
   const heading = RegExp(`^ {2}["']?${name}["']?:\\r?\\n`, "m").exec(index);
   if (heading === null) return undefined;
   const rest = index.slice(heading.index + heading[0].length);

@@ -1,6 +1,7 @@
 import { type Json, type JsonObject, textAt, valueAt } from "../../base/json";
 import { nearest } from "../../base/nearest";
 import { resourceType } from "../../base/pulumi/resourceTypes";
+import { uniqueBy } from "../../base/uniqueBy";
 import { minorOf, previousTalos } from "../../base/versions";
 import {
   canCreate,
@@ -115,5 +116,5 @@ export const bootablePatches: Check = (settings, written) => {
       ...(node.role === "controlplane" ? flagProblems(patches, version, isAssumed) : []),
     ];
   });
-  return [...new Map(problems.map((problem) => [problem.path, problem])).values()];
+  return uniqueBy(problems, ({ path }) => path);
 };

@@ -28,8 +28,8 @@ export interface KeyValues {
   readonly wasGenerated: boolean;
 }
 
-/** How far the number of a live value is searched beyond that of the stack file. */
-const laterNumbers = 20;
+/** How far the number of a deployed key is searched beyond that of the stack file. */
+export const laterNumbers = 20;
 
 /** The number under which the state generates a value; undefined for a foreign value. */
 function numberOfValue(key: LastingKey, value: string, { number, seed, kept }: KeyValues) {

@@ -2,6 +2,7 @@ import { readyMadeEntries } from "../../../catalog/apps/entries";
 import type { EntryFacts, ReadyMade, Relay, Sibling } from "../../../catalog/apps/entry";
 import { podProxy } from "../../../catalog/apps/entry";
 import { cleanedPartsOf, foreignFilesStep, isWithin } from "../../../catalog/apps/foreignFiles";
+import { uniqueBy } from "../../base/uniqueBy";
 import { homeSiteOf } from "../../sections/absentKeys";
 import { webItemOf } from "./lanAddress";
 import { withOwnVersion } from "../images/ownVersion";
@@ -160,7 +161,7 @@ export function withReadyMade<Own extends Partial<AppSettings>>(own: Own, cluste
   const addedList = (key: string): readonly unknown[] => {
     const nameOf = (item: unknown): unknown => valueAt(item, "name") ?? item;
     const all = [...listOf(settings[key]), ...listOf(mine[key])];
-    return [...new Map(all.map((item) => [nameOf(item), item])).values()];
+    return uniqueBy(all, nameOf);
   };
   const kept = Object.keys({ ...own.volumes, ...mapOf(own.shared ?? settings["shared"]) });
   const isFree = (path: unknown): boolean =>

@@ -1,4 +1,5 @@
 import { posix } from "node:path";
+import { uniqueBy } from "../../base/uniqueBy";
 import type { AnyShare } from "../../sections/sharedStorage";
 import { sharedClaimName } from "../storage/sharedVolume";
 import type { App } from "./app";
@@ -9,9 +10,8 @@ import { type Exports, named, sharedDirectoriesOf } from "../storage/sharedDirec
 
 export { type Exports, sharedDirectoriesOf };
 
-export const distinctExports = <One extends AnyShare>(all: readonly One[]): readonly One[] => [
-  ...new Map(all.map((share) => [sharedClaimName(share), share])).values(),
-];
+export const distinctExports = <One extends AnyShare>(all: readonly One[]): readonly One[] =>
+  uniqueBy(all, sharedClaimName);
 
 export const exportsOf = ({ sharedStorage, shares = {} }: Exports): readonly AnyShare[] => [
   ...(sharedStorage ? [sharedStorage] : []),

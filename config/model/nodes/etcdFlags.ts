@@ -1,31 +1,30 @@
+import { splitWords } from "../../base/splitWords";
 import { minorOf } from "../../base/versions";
 
 /* From `argsForControlPlane` of Talos, and the flag sets of etcd 3.6.18 and 3.7.5. */
 
-const words = (text: string): readonly string[] => text.trim().split(/\s+/);
-
-const alwaysReserved = words(`
+const alwaysReserved = splitWords(`
   name auto-tls peer-auto-tls data-dir listen-peer-urls listen-client-urls client-cert-auth cert-file
   key-file trusted-ca-file peer-client-cert-auth peer-cert-file peer-key-file peer-trusted-ca-file
 `);
 
 /** The flags that Talos sets, by its minor version. With one of them in `extraArgs`, it does not start etcd. */
 const reservedFlags: Readonly<Record<string, readonly string[]>> = {
-  "1.13": words(`
+  "1.13": splitWords(`
     experimental-initial-corrupt-check experimental-watch-progress-notify-interval
     experimental-compact-hash-check-enabled
   `),
-  "1.14": words(
+  "1.14": splitWords(
     "listen-client-http-urls feature-gates watch-progress-notify-interval tls-min-version",
   ),
 };
 
 /** Talos sets these unless `extraArgs` has them. */
-const defaultedFlags = words(
+const defaultedFlags = splitWords(
   "initial-cluster initial-cluster-state advertise-client-urls initial-advertise-peer-urls",
 );
 
-const flags = words(`
+const flags = splitWords(`
   advertise-client-urls auth-token auth-token-ttl auto-compaction-mode auto-compaction-retention auto-tls
   backend-batch-interval backend-batch-limit backend-bbolt-freelist-type bcrypt-cost
   bootstrap-defrag-threshold-megabytes cert-file cipher-suites client-cert-allowed-hostname
@@ -53,7 +52,7 @@ const flags = words(`
 `);
 
 /** etcd 3.7, which Talos 1.14 runs, no longer has these. */
-const removedFlags = words(`
+const removedFlags = splitWords(`
   discovery discovery-proxy experimental-bootstrap-defrag-threshold-megabytes
   experimental-compact-hash-check-enabled experimental-compact-hash-check-time
   experimental-compaction-batch-limit experimental-compaction-sleep-interval

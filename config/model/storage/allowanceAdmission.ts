@@ -1,4 +1,9 @@
-import { type AdmissionPolicy, admissionPolicy, cel } from "../../base/kubernetes/admissionPolicy";
+import {
+  type AdmissionPolicy,
+  admissionPolicy,
+  cel,
+  isAmong,
+} from "../../base/kubernetes/admissionPolicy";
 import type { PlannedObject } from "../features/plan";
 import {
   allowanceLabel,
@@ -46,9 +51,6 @@ export interface Allowed {
   /** The `allowanceKey` of each allowance that no application brings. */
   readonly keys: readonly string[];
 }
-
-const isAmong = (expression: string, texts: readonly string[]): string =>
-  texts.length === 0 ? "false" : `${expression} in ${cel(texts)}`;
 
 /** The old annotation wins over the field. */
 const classOf = (claim: string): string =>

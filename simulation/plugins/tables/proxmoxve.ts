@@ -1,4 +1,5 @@
-import { type ProviderTable, properties, splitWords } from "./table";
+import { splitWords } from "../../../config/base/splitWords";
+import { type ProviderTable, properties } from "./table";
 import { vmBehavior } from "./proxmoxveVm";
 
 export const proxmoxveTable: ProviderTable = {

@@ -1,4 +1,5 @@
-import { type ResourceBehavior, properties, splitWords } from "./table";
+import { splitWords } from "../../../config/base/splitWords";
+import { type ResourceBehavior, properties } from "./table";
 
 export const vmBehavior: ResourceBehavior = {
   library: "sdk",

@@ -1,3 +1,4 @@
+import { splitWords } from "../../../config/base/splitWords";
 import type { Properties, Value } from "../values";
 
 type Scalar = "boolean" | "integer" | "number" | "string";
@@ -52,8 +53,6 @@ export interface ProviderTable {
   readonly isFromSource?: true;
   readonly resources: Readonly<Record<string, ResourceBehavior>>;
 }
-
-export const splitWords = (text: string): readonly string[] => text.trim().split(/\s+/);
 
 const parsed = (text: string): Value => {
   try {

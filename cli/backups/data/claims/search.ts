@@ -4,6 +4,7 @@ import {
   provisionerSites,
   type SearchSettings,
 } from "../../../../components/backup/claims/search";
+import { uniqueBy } from "../../../../config/base/uniqueBy";
 import { ownValue } from "../../../../config/base/values";
 import { backupMark, databaseLabel } from "../../../../config/model/cluster/claimBackups";
 import type { Report } from "../../../../config/model/backups/reports";
@@ -14,7 +15,6 @@ import type {
 import type { KubernetesObject } from "../../../../config/base/kubernetes/kinds/live";
 import type { Site } from "../../../../config/sections/settings";
 import { sharedStorageClass } from "../../../../config/sections/sharedStorage";
-import { uniqueBy } from "../../../base/uniqueBy";
 import {
   annotationOf,
   isDeleted,

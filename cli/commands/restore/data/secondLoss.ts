@@ -1,9 +1,9 @@
 import { mergeJson, objectAt } from "../../../../config/base/json";
 import type { PersistentVolumeClaim } from "../../../../config/base/kubernetes/kinds/builtIn";
+import { uniqueBy } from "../../../../config/base/uniqueBy";
 import { claimOfVolume, type Loss } from "../../../backups/loss/loss";
 import type { Manifest } from "../../../backups/loss/manifest";
 import { type LostPart, type Recovery, RestoreRecord } from "../../../backups/loss/record";
-import { uniqueBy } from "../../../base/uniqueBy";
 import { nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
 import { isSharedClaim } from "../../../backups/recovery/sharedExport";
 import { partTitle } from "../../../backups/recovery/text";

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { splitWords } from "../../../../config/base/splitWords";
 import type { ProxmoxCluster } from "../../../proxmox/cluster";
 import { getHost, proxmoxError } from "../../../proxmox/home";
 import type { VmConfig } from "../../../proxmox/objects";
@@ -7,7 +8,6 @@ import { startVm, stopVm } from "../../../proxmox/vmPower";
 import { createVm, deleteVm, type DiskRequest, getVm, updateVm } from "../../../proxmox/vms";
 import { disksOf } from "../../../proxmox/volumes";
 import { blocks, flag, defined, inRecordedOrder, number, text, texts } from "../../inputs";
-import { splitWords } from "../../tables/table";
 import { type Properties, type Value, isProperties } from "../../values";
 import type { RetryPolicy, VendorResource } from "../../vendorResource";
 
