@@ -82,6 +82,8 @@ export interface RuleTexts<T extends Readonly<Record<string, Threshold>>> {
   readonly thresholds: T;
   /** "mandatory" when absent. */
   readonly enforcementLevel?: EnforcementLevel;
+  /** Why one Kubernetes object cannot decide a mandatory rule. Without it, the rule needs a policy in `hybrid:admission`. */
+  readonly noAdmissionPolicy?: string;
 }
 
 type Thresholds = Readonly<Record<string, Threshold>>;

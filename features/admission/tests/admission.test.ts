@@ -18,16 +18,15 @@ import { policyOf } from "../rule";
 import { admissionSchema } from "../schema";
 import { cases, core, table } from "./cases";
 import { sharedGateway, wiki } from "./cases/network";
-import { unmirrored } from "./unmirrored";
 
 const mandatory = rulesWith(
   Object.keys(features).flatMap((key) => (featureFile(key, "rules") as Policies | undefined) ?? []),
 ).filter(({ enforcementLevel }) => enforcementLevel === "mandatory");
 const mirrored = mirroredRules(core).map(({ name }) => name);
 
-it("mirrors each mandatory rule of the pack, or lists why one object cannot decide it", () => {
-  const known = [...mirrored, ...Object.values(unmirrored).flat()];
-  expect(known.sort()).toEqual(mandatory.map(({ name }) => name).sort());
+it("mirrors each mandatory rule of the pack, unless the rule states why it has no admission policy", () => {
+  const needingPolicy = mandatory.filter((rule) => !("noAdmissionPolicy" in rule));
+  expect(mirrored.toSorted()).toEqual(needingPolicy.map(({ name }) => name).sort());
 });
 
 it("has a refused and an accepted case for each mirrored rule", () => {

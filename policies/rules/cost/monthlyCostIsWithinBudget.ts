@@ -113,6 +113,7 @@ export const monthlyCostIsWithinBudget = contentRule(
     name: "monthly-cost-is-within-budget",
     description: "The monthly cost stays within the budget of the stack.",
     severity: "high",
+    noAdmissionPolicy: "It adds up all costs.",
     remediationSteps: "use a smaller type or fewer resources.",
     thresholds: costThresholds,
   },

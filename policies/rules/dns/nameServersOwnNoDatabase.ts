@@ -29,6 +29,7 @@ export const nameServersOwnNoDatabase = releaseRule(
     name: "name-servers-own-no-database",
     description: "PowerDNS has no volumes, and Galera is its only database.",
     severity: "high",
+    noAdmissionPolicy: "Admission refuses nothing in the namespace `dns`.",
     remediationSteps:
       "use a Deployment without claims, and `launch=gmysql` with the Service of Galera.",
     thresholds: {},

@@ -12,6 +12,7 @@ export const recordsComeFromRoutes = chartRule(
     description:
       "ExternalDNS creates records only for routes and Ingresses, and changes only the records that it has created.",
     severity: "high",
+    noAdmissionPolicy: "The API server gets Helm values only compressed in a Secret.",
     remediationSteps:
       "set `sources: [gateway-httproute]`, `policy`, `registry: txt`, `txtOwnerId` and `domainFilters`.",
     thresholds: {

@@ -16,6 +16,7 @@ export const routesHaveNoOtherRecords = programRule(
     name: "routes-have-no-other-records",
     description: "No static address record or CNAME of a zone has the host name of a route.",
     severity: "high",
+    noAdmissionPolicy: "It needs other objects: the routes.",
     remediationSteps: "remove the record; ExternalDNS creates it from the route.",
     thresholds: {},
   },

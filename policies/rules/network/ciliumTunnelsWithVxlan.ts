@@ -6,6 +6,7 @@ export const ciliumTunnelsWithVxlan = chartRule(
     name: "cilium-tunnels-with-vxlan",
     description: "Cilium uses VXLAN tunnels and replaces kube-proxy.",
     severity: "critical",
+    noAdmissionPolicy: "The API server gets Helm values only compressed in a Secret.",
     remediationSteps:
       "set `routingMode: tunnel`, `tunnelProtocol: vxlan` and `kubeProxyReplacement: true`, and remove `autoDirectNodeRoutes`.",
     thresholds: {},

@@ -15,6 +15,7 @@ export const ciliumVersionIsSupported = releaseRule(
     name: "cilium-version-is-supported",
     description: "The minor version of Cilium matches the installed CRDs of the Gateway API.",
     severity: "high",
+    noAdmissionPolicy: "The API server gets Helm values only compressed in a Secret.",
     remediationSteps: "use a patch release of the same minor version.",
     thresholds: {
       oldestVersion: {

@@ -34,6 +34,7 @@ const texts = {
   name: "cluster-endpoint-is-kube-prism",
   description: "Nodes use KubePrism, and the cluster endpoint is the address of a control plane.",
   severity: "critical",
+  noAdmissionPolicy: "Machine configs are not Kubernetes objects.",
   remediationSteps:
     "set `cluster.controlPlane.endpoint` to a control plane's own address, enable `machine.features.kubePrism`, and remove every virtual IP.",
   thresholds: {

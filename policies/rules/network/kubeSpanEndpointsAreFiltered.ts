@@ -12,6 +12,7 @@ export const kubeSpanEndpointsAreFiltered = resourceRule(
     name: "kube-span-endpoints-are-filtered",
     description: "KubeSpan announces no addresses of pods, services or link-local networks.",
     severity: "high",
+    noAdmissionPolicy: "Machine configs are not Kubernetes objects.",
     remediationSteps:
       'exclude the subnets in `filters.endpoints` of KubeSpanConfig, as "!10.244.0.0/16", and set `advertiseKubernetesNetworks: false`.',
     thresholds: {},

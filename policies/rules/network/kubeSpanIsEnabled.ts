@@ -15,6 +15,7 @@ export const kubeSpanIsEnabled = resourceRule(
     name: "kube-span-is-enabled",
     description: "KubeSpan and discovery are enabled on every node.",
     severity: "critical",
+    noAdmissionPolicy: "Machine configs are not Kubernetes objects.",
     remediationSteps:
       "set `enabled: true` in `KubeSpanConfig` and in `cluster.discovery`, and remove `disabled` of the service registry.",
     thresholds: {},

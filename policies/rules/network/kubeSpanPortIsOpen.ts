@@ -37,6 +37,7 @@ export const kubeSpanPortIsOpen = stackRule(
     name: "kube-span-port-is-open",
     description: "The firewall of every VPS node accepts KubeSpan from everywhere.",
     severity: "critical",
+    noAdmissionPolicy: "Firewalls are not Kubernetes objects.",
     remediationSteps:
       "attach the cluster's firewall in `firewallIds`, with a rule for 51820/udp from 0.0.0.0/0.",
     thresholds: {

@@ -36,6 +36,7 @@ export const kubeconfigLeadsToVps = resourceRule(
     name: "kubeconfig-leads-to-vps",
     description: "Kubeconfigs use the address of a control plane at the core site.",
     severity: "high",
+    noAdmissionPolicy: "A kubeconfig is not a Kubernetes object.",
     remediationSteps:
       "use a control plane of the core site as the endpoint, and list it first in `hybrid:nodes`.",
     thresholds: {

@@ -40,6 +40,7 @@ export const loadBalancersAreServed = programRule(
     description:
       "A Service of type LoadBalancer has a controller that gives it an address. The firewall opens the ports to which a load balancer forwards.",
     severity: "high",
+    noAdmissionPolicy: "It needs another object: the address pool.",
     remediationSteps:
       "use the type ClusterIP, and publish the service with an HTTPRoute on the shared Gateway.",
     thresholds: {},

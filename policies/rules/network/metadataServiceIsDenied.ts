@@ -22,6 +22,7 @@ export const metadataServiceIsDenied = programRule(
     name: "metadata-service-is-denied",
     description: "No pod can reach the metadata service of Hetzner.",
     severity: "high",
+    noAdmissionPolicy: "It needs another object: the network policy.",
     remediationSteps:
       "keep the CiliumClusterwideNetworkPolicy that denies 169.254.169.254/32 to `endpointSelector: {}`.",
     thresholds: {},

@@ -22,6 +22,7 @@ export const mtuFitsTheMesh = programRule(
     name: "mtu-fits-the-mesh",
     description: "The MTU of KubeSpan fits every uplink, and the MTU of Cilium fits into KubeSpan.",
     severity: "critical",
+    noAdmissionPolicy: "Machine configs are not Kubernetes objects.",
     remediationSteps:
       "remove the value. The program calculates both from the smallest `underlayMtuBytes`.",
     thresholds: {

@@ -197,6 +197,7 @@ export const openPortsAreAllowlisted = resourceRule(
     description:
       "Firewalls open only KubeSpan's port and the published ports to everyone. Other ports are open only to administrators.",
     severity: "critical",
+    noAdmissionPolicy: "Firewalls are not Kubernetes objects.",
     remediationSteps:
       "remove the firewall rule, or limit `sourceIps` to the address of one client.",
     thresholds,

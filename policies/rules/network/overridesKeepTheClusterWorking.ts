@@ -93,6 +93,7 @@ export const overridesKeepTheClusterWorking = contentRule(
     description:
       "No override in `helmValues` or `talosPatches` breaks the network, name resolution, storage or the Gateway.",
     severity: "critical",
+    noAdmissionPolicy: "The API server gets Helm values only compressed in a Secret.",
     remediationSteps: "remove the value from hybrid:helmValues or hybrid:talosPatches.",
     thresholds: {},
   },

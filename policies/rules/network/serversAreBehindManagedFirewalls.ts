@@ -83,6 +83,7 @@ export const serversAreBehindManagedFirewalls = programRule(
     description:
       "The server of every node has a firewall, and this program manages all its firewalls. No other resource attaches one.",
     severity: "critical",
+    noAdmissionPolicy: "Firewalls are not Kubernetes objects.",
     remediationSteps:
       "create an `hcloud.Firewall` in the program and use its id in `firewallIds` of the server.",
     thresholds: {},

@@ -9,6 +9,7 @@ export const trafficIsEncryptedOnce = programRule(
     name: "traffic-is-encrypted-once",
     description: "KubeSpan encrypts the traffic between nodes, and Cilium does not.",
     severity: "high",
+    noAdmissionPolicy: "The API server gets Helm values only compressed in a Secret.",
     remediationSteps:
       "set `encryption.enabled: false` in the values of Cilium, and enable KubeSpan on every node.",
     thresholds: {},

@@ -28,6 +28,7 @@ export const disksAreNamedLastingly = resourceRule(
     name: "disks-are-named-lastingly",
     description: "No node selects a disk by a device name such as /dev/sdb.",
     severity: "critical",
+    noAdmissionPolicy: "Machine configs are not Kubernetes objects.",
     remediationSteps:
       "select the disk by `system_disk`, its serial number, its size or a path of /dev/disk/by-id.",
     thresholds: {},

@@ -16,6 +16,7 @@ export const etcdToleratesTheDistance = programRule(
     description:
       "The heartbeat and the election timeout of etcd allow for round trips over the internet.",
     severity: "high",
+    noAdmissionPolicy: "Machine configs are not Kubernetes objects.",
     remediationSteps:
       "set `heartbeatMilliseconds` and `electionMilliseconds` in `etcd` of `hybrid:cluster`.",
     thresholds: {

@@ -18,6 +18,7 @@ export const homeMachinesStayOnTheirHost = programRule(
     description:
       "Proxmox may move a node's VM only if `sites.home.proxmox.ha` is set and the VM has no GPU. Deleting a VM keeps the cluster's volumes.",
     severity: "high",
+    noAdmissionPolicy: "VMs are not Kubernetes objects.",
     remediationSteps:
       "remove your high availability resource, and set `sites.home.proxmox.ha` instead; set `deleteUnreferencedDisksOnDestroy: false` and `onBoot: true` on the VM.",
     thresholds: {},

@@ -8,6 +8,7 @@ export const hostNamesArePinned = machineRule(
     name: "host-names-are-pinned",
     description: "Every node has a fixed host name.",
     severity: "high",
+    noAdmissionPolicy: "Machine configs are not Kubernetes objects.",
     remediationSteps:
       'add the document `kind: HostnameConfig` with `auto: "off"` and the node\'s name as `hostname`.',
     thresholds: {},

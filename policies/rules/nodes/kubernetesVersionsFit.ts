@@ -42,6 +42,7 @@ export const kubernetesVersionsFit = programRule(
     description:
       "Talos supports the Kubernetes version, and the components of Kubernetes stay within the supported version skew.",
     severity: "high",
+    noAdmissionPolicy: "Machine configs are not Kubernetes objects.",
     remediationSteps:
       "set `kubernetesVersion` in `hybrid:cluster`, and remove images of Kubernetes from the patches.",
     thresholds: {

@@ -10,6 +10,7 @@ export const machinesSelectTheirDisk = resourceRule(
     description:
       "An existing machine selects its system disk by WWID or serial number, without a wildcard.",
     severity: "critical",
+    noAdmissionPolicy: "Machine configs are not Kubernetes objects.",
     remediationSteps:
       "set `machine.disk` of the node with `hybrid node add`, and remove each patch of `machine.install.diskSelector`.",
     thresholds: {},

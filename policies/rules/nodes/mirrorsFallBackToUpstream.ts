@@ -17,6 +17,7 @@ export const mirrorsFallBackToUpstream = resourceRule(
     name: "mirrors-fall-back-to-upstream",
     description: "Every registry mirror has its upstream as the last endpoint.",
     severity: "high",
+    noAdmissionPolicy: "Machine configs are not Kubernetes objects.",
     remediationSteps:
       "add the URL of the upstream as the last of `endpoints`, and remove `skipFallback`.",
     thresholds: {},

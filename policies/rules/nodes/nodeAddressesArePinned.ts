@@ -38,6 +38,7 @@ export const nodeAddressesArePinned = programRule(
     name: "node-addresses-are-pinned",
     description: "The kubelet and etcd announce one fixed address, and home nodes do not use DHCP.",
     severity: "high",
+    noAdmissionPolicy: "Machine configs are not Kubernetes objects.",
     remediationSteps:
       "set `machine.kubelet.nodeIP.validSubnets` and on control planes `cluster.etcd.advertisedSubnets` to the node's own /32, and a `LinkConfig` with addresses at home.",
     thresholds: {},

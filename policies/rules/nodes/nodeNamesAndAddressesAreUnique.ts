@@ -11,6 +11,7 @@ export const nodeNamesAndAddressesAreUnique = stackRule(
     name: "node-names-and-addresses-are-unique",
     description: "No two nodes have the same host name or address.",
     severity: "critical",
+    noAdmissionPolicy: "Talos nodes are not Kubernetes objects.",
     remediationSteps: "give each entry of `hybrid:nodes` its own name and address.",
     thresholds: {},
   },

@@ -23,6 +23,7 @@ export const nodesAreNotScripted = resourceRule(
     name: "nodes-are-not-scripted",
     description: "Nodes have no SSH keys, logins or cloud-init files.",
     severity: "high",
+    noAdmissionPolicy: "Commands and providers are not Kubernetes objects.",
     remediationSteps: "remove it, and configure the node in `hybrid:talosPatches`.",
     thresholds: {},
   },

@@ -11,6 +11,7 @@ export const nodesRunOneTalosVersion = programRule(
     name: "nodes-run-one-talos-version",
     description: "All nodes have the same Talos version.",
     severity: "high",
+    noAdmissionPolicy: "Talos nodes are not Kubernetes objects.",
     remediationSteps:
       "set `talosVersion` in `hybrid:cluster`, and remove images of Talos from the patches.",
     thresholds: {},

@@ -90,6 +90,7 @@ export const onlyVpsNodesArePublic = stackRule(
     name: "only-vps-nodes-are-public",
     description: "VPS nodes have a public IPv4 address, and home nodes have none.",
     severity: "high",
+    noAdmissionPolicy: "Talos nodes are not Kubernetes objects.",
     remediationSteps:
       "in `hybrid:nodes`, give home nodes an address of the home network, and VPS nodes a primary IPv4.",
     thresholds: {

@@ -18,6 +18,7 @@ export const schematicsFitTheirNodes = programRule(
     description:
       "Every node has the installer image for its platform: Hetzner, a VM or an existing machine.",
     severity: "critical",
+    noAdmissionPolicy: "Talos nodes are not Kubernetes objects.",
     remediationSteps:
       "use `hcloud-installer` for VPS, `nocloud-installer` for VMs and `metal-installer` for existing machines, with one schematic for each kind of node.",
     thresholds: {

@@ -17,6 +17,7 @@ export const serversAreAsAgreed = programRule(
     description:
       "Control planes have Hetzner's delete and rebuild protection. All servers stay within the limits of `hybrid:policy`.",
     severity: "high",
+    noAdmissionPolicy: "Servers are not Kubernetes objects.",
     remediationSteps: "restore the value, or change the limit.",
     thresholds: {
       serverTypes: nameList("Types that servers may have. An empty list accepts all."),

@@ -9,6 +9,7 @@ export const serversBootWithoutUserData = resourceRule(
     name: "servers-boot-without-user-data",
     description: "Servers of nodes have no user data.",
     severity: "critical",
+    noAdmissionPolicy: "Servers are not Kubernetes objects.",
     remediationSteps:
       "remove the user data; the program applies the machine config over the Talos API.",
     thresholds: {},

@@ -23,6 +23,7 @@ export const serversKeepTheirMachine = resourceRule(
     description:
       "A changed image, user data or SSH key does not replace a node's server. Control planes have Pulumi's `protect`.",
     severity: "critical",
+    noAdmissionPolicy: "Servers are not Kubernetes objects.",
     remediationSteps:
       'set `ignoreChanges: ["image", "userData", "sshKeys"]` on the server, and `protect: true` on the server or VM of a control plane.',
     thresholds: {

@@ -11,6 +11,7 @@ export const systemDisksAreNotBackedUp = resourceRule(
     description:
       "Proxmox does not back up the disks of nodes, because such a backup delays the writes of etcd.",
     severity: "high",
+    noAdmissionPolicy: "VMs are not Kubernetes objects.",
     remediationSteps: "set `backup: false` on every disk of the VM.",
     thresholds: {},
   },

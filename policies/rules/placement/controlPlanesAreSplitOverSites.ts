@@ -12,6 +12,7 @@ export const controlPlanesAreSplitOverSites = stackRule(
     name: "control-planes-are-split-over-sites",
     description: "A cluster has an odd number of control planes.",
     severity: "critical",
+    noAdmissionPolicy: "Talos nodes are not Kubernetes objects.",
     remediationSteps:
       "set `role: controlplane` on three nodes in `hybrid:nodes`, at least two of them at the core site.",
     thresholds: {

@@ -19,6 +19,7 @@ export const criticalServicesStayOnVps = contentRule(
     description:
       "Operators run only at the core site. Authoritative name servers run only at the site of the ingress nodes.",
     severity: "critical",
+    noAdmissionPolicy: "It needs the labels and taints of all nodes.",
     remediationSteps: "set the node selector `hybrid.cluster/site` to that site.",
     thresholds: {
       coreSite: coreSetting,

@@ -22,6 +22,7 @@ export const devicePluginStaysOnGpuNodes = programRule(
     name: "device-plugin-stays-on-gpu-nodes",
     description: "The NVIDIA device plugin runs on GPU nodes only.",
     severity: "medium",
+    noAdmissionPolicy: "It needs the labels and taints of all nodes.",
     remediationSteps:
       'set a required node affinity `nvidia.com/gpu In ["true"]`; the chart takes it as `affinity`.',
     thresholds: {},

@@ -39,6 +39,7 @@ export const gatewayListensOnVpsOnly = releaseRule(
     description:
       "The Gateway listens only on the ingress nodes, or on `gateway.address` if that is set.",
     severity: "high",
+    noAdmissionPolicy: "The API server gets Helm values only compressed in a Secret.",
     remediationSteps:
       "set `gatewayAPI.hostNetwork.enabled: true` and `gatewayAPI.hostNetwork.nodes.matchLabels: {hybrid.cluster/site: <site>}` in Cilium's values.",
     thresholds: {

@@ -146,6 +146,7 @@ export const gpuIsClaimedOnce = programRule(
     description:
       "A PCI device belongs to one VM. A node with a GPU is a worker with the NVIDIA container toolkit.",
     severity: "high",
+    noAdmissionPolicy: "VMs are not Kubernetes objects.",
     remediationSteps:
       "set `gpu` on one node with the role worker. Its image contains `siderolabs/nvidia-container-toolkit-*`.",
     thresholds: {},

@@ -34,6 +34,7 @@ export const heavyServicesStayAtHome = contentRule(
     name: "heavy-services-stay-at-home",
     description: "Services with much data run at home, if a home node runs workloads.",
     severity: "high",
+    noAdmissionPolicy: "It needs the labels and taints of all nodes.",
     remediationSteps: "set the node selector `hybrid.cluster/site: home`.",
     thresholds: {
       bulkSite: siteSetting("The site for much data. With `vps`, the rule checks nothing.", "home"),

@@ -11,6 +11,7 @@ export const losingHomeLeavesQuorum = stackRule(
     description:
       "The core site has more than half of the control planes, so etcd keeps its quorum without the second site.",
     severity: "critical",
+    noAdmissionPolicy: "Talos nodes are not Kubernetes objects.",
     remediationSteps:
       "move control planes to the core site in `hybrid:nodes` until they are more than half of all.",
     thresholds: {

@@ -58,6 +58,7 @@ export const losingOneVpsKeepsServices = programRule(
     description:
       "If a cluster has several ingress nodes, the Gateway and DNS survive the loss of any one of them.",
     severity: "critical",
+    noAdmissionPolicy: "It needs the labels and taints of all nodes.",
     remediationSteps: "run a name server and the Gateway on each node of the entry.",
     thresholds: {
       entrySite: entrySetting,

@@ -39,6 +39,7 @@ export const nodesAreLabelledWithTheirSite = programRule(
     name: "nodes-are-labelled-with-their-site",
     description: "Every node has labels for its site, region, zone and machine type.",
     severity: "critical",
+    noAdmissionPolicy: "Machine configs are not Kubernetes objects.",
     remediationSteps:
       "set `hybrid.cluster/site`, `topology.kubernetes.io/region`, `topology.kubernetes.io/zone` and `node.kubernetes.io/instance-type` in `machine.nodeLabels`.",
     thresholds: {},

@@ -68,6 +68,7 @@ export const podsCanBeScheduled = contentRule(
     name: "pods-can-be-scheduled",
     description: "Every pod has a node that it can run on.",
     severity: "high",
+    noAdmissionPolicy: "It needs the labels and taints of all nodes.",
     remediationSteps: "change the placement so that it matches nodes of `hybrid:nodes`.",
     thresholds: {},
   },

@@ -51,6 +51,7 @@ export const quorumMembersAreSplitOverSites = contentRule(
     name: "quorum-members-are-split-over-sites",
     description: "Replicated databases always have a majority of their members at the core site.",
     severity: "critical",
+    noAdmissionPolicy: "It needs the labels and taints of all nodes.",
     remediationSteps:
       "require the host names of three nodes, at least two of them at the core site, by `kubernetes.io/hostname` in a required node affinity.",
     thresholds: {

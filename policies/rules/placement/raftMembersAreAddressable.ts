@@ -41,6 +41,7 @@ export const raftMembersAreAddressable = releaseRule(
     name: "raft-members-are-addressable",
     description: "Every Raft member of Vault has a volume and a stable address.",
     severity: "high",
+    noAdmissionPolicy: "The API server gets Helm values only compressed in a Secret.",
     remediationSteps:
       "set `server.ha.apiAddr` with `$(BAO_K8S_POD_NAME)` or `$(VAULT_K8S_POD_NAME)`, `server.ha.raft.setNodeId: true` and, for OpenBao, `server.podManagementPolicy: Parallel`, and leave `server.dataStorage` enabled.",
     thresholds: {},

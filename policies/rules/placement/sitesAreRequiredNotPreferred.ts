@@ -18,6 +18,7 @@ export const sitesAreRequiredNotPreferred = contentRule(
     name: "sites-are-required-not-preferred",
     description: "A pod that prefers one of two possible sites also has a required affinity.",
     severity: "high",
+    noAdmissionPolicy: "It needs the labels and taints of all nodes.",
     remediationSteps:
       "move the term with `hybrid.cluster/site` to `requiredDuringSchedulingIgnoredDuringExecution`. If the pod may fall back to the other site, keep the preference, and require `hybrid.cluster/site In [vps, home]`.",
     thresholds: {},

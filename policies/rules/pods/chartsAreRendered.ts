@@ -10,6 +10,7 @@ export const chartsAreRendered = contentRule(
     description:
       "No failed download, missing renderer, or limit of time or size hides the objects of a chart, a Kustomize directory or YAML.",
     severity: "high",
+    noAdmissionPolicy: "It reads the sources of charts.",
     remediationSteps: "remove that cause, and repeat the preview.",
     thresholds: {},
   },

@@ -16,6 +16,7 @@ export const singleWritersAreRecreated = programRule(
     description:
       "A Deployment that mounts a single-writer volume has one replica and the strategy Recreate.",
     severity: "high",
+    noAdmissionPolicy: "It needs the claims that a workload names, and their classes.",
     remediationSteps: "set `strategy.type: Recreate` and one replica, or use a StatefulSet.",
     thresholds: {},
   },

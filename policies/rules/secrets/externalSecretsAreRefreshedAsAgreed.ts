@@ -18,6 +18,7 @@ export const externalSecretsAreRefreshedAsAgreed = resourceRule(
     name: "external-secrets-are-refreshed-as-agreed",
     description: "ExternalSecrets of API keys refresh every minute.",
     severity: "medium",
+    noAdmissionPolicy: "Admission refuses nothing in the namespaces `dns` and `inference`.",
     remediationSteps: "set `refreshInterval: 1m`.",
     thresholds: {
       secretSeconds: {

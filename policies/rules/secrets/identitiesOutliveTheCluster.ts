@@ -23,6 +23,7 @@ export const identitiesOutliveTheCluster = stackRule(
     description:
       "Machine secrets and keys are protected, and are not children of the cluster's component.",
     severity: "critical",
+    noAdmissionPolicy: "It reads resource options.",
     remediationSteps: "create the resource in PersistentAuth with `protect: true`.",
     thresholds: {},
   },

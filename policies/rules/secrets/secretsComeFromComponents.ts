@@ -17,6 +17,7 @@ export const secretsComeFromComponents = resourceRule(
     description:
       "No Secret has a value that appears unencrypted in the source code or in a stack file.",
     severity: "high",
+    noAdmissionPolicy: "It reads the sources of the program.",
     remediationSteps:
       "replace the credential, store the new one with `pulumi config set --secret <key>`, and read it with `config.requireSecret`.",
     thresholds: {},

@@ -8,6 +8,7 @@ export const vaultKeepsOneStorage = releaseRule(
     name: "vault-keeps-one-storage",
     description: "Vault stores its data in Raft or in PostgreSQL, but not in both.",
     severity: "critical",
+    noAdmissionPolicy: "The API server gets Helm values only compressed in a Secret.",
     remediationSteps:
       "leave one `storage` stanza, `raft` or `postgresql`, in the server's configuration, and set `server.ha.raft.enabled` to match.",
     thresholds: {

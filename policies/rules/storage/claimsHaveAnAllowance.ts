@@ -99,6 +99,7 @@ export const claimsHaveAnAllowance = contentRule(
     name: "claims-have-an-allowance",
     description: "The allowance of its namespace covers each claim at Hetzner.",
     severity: "high",
+    noAdmissionPolicy: "Each cluster at Hetzner enforces it, with its own quotas and policies.",
     remediationSteps: "state the volumes of the namespace in `hybrid:hetznerVolumes`.",
     thresholds: {},
   },

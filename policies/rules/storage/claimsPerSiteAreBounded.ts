@@ -118,6 +118,7 @@ export const claimsPerSiteAreBounded = contentRule(
     description:
       "The number and the total size of the volumes stay within the limits for Hetzner, for home, and for a node's local disk.",
     severity: "high",
+    noAdmissionPolicy: "It adds up all volumes.",
     remediationSteps: "request smaller or fewer volumes.",
     thresholds: {
       vpsVolumes: limit(

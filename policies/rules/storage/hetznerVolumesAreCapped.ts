@@ -19,6 +19,7 @@ const texts = {
   name: "hetzner-volumes-are-capped",
   description: "The number of Hetzner volumes stays within its limit, which is three by default.",
   severity: "high",
+  noAdmissionPolicy: "It adds up all volumes.",
   remediationSteps: "remove a volume that you do not need, or lower an allowance.",
   thresholds: {
     maximumVolumes: {

@@ -183,6 +183,7 @@ export const storageBelongsToItsSite = contentRule(
     description:
       "A pod runs at the site of its volumes. A storage driver runs at the site of the API that it calls.",
     severity: "high",
+    noAdmissionPolicy: "It needs the claims that a workload names, and their classes.",
     remediationSteps: "use the storage class of the site on which the pod runs.",
     thresholds: {},
   },
