@@ -16,13 +16,11 @@ import {
   type RuleTexts,
   type Settings,
   stackRule,
-  type Threshold,
+  type Thresholds,
   withAssumed,
   withPatchesNamed,
 } from "./rule";
 import { checkEach } from "./unknown";
-
-type Thresholds = Readonly<Record<string, Threshold>>;
 
 /** The owner cannot edit a rendered object, so its fix names the chart or the directory, unless a patch changes it. */
 function withSourceInFix(finding: Finding, { inputs }: Contents, generalFix: string): Finding {

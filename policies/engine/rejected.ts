@@ -1,10 +1,9 @@
-import type { ResourceValidationArgs, ResourceValidationPolicy } from "@pulumi/policy";
+import type { ResourceValidationArgs } from "@pulumi/policy";
 import { repositoryOf } from "../read/images";
 import { eachObject } from "../read/kubernetesObjects";
 import { machineOf } from "../read/machines";
 import { releaseOf } from "../read/releases";
-import { releaseRule } from "./releaseRule";
-import type { RuleTexts } from "./rule";
+import type { Report } from "./rule";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { collectUnknowns } from "./unknown";
 import { toText, valueAt } from "../../config/base/values";
@@ -69,12 +68,8 @@ function eachTrace(
   ]);
 }
 
-/** A rule that reports each software of a resource once for each place. */
-export const rejectionRule = (
-  texts: Omit<RuleTexts<never>, "thresholds">,
-  rejected: readonly Rejected[],
-): ResourceValidationPolicy =>
-  releaseRule({ ...texts, thresholds: {} }, (resource, _settings, report) => {
+/** Reports each software of a resource once for each place. */
+export function checkRejected(resource: ResourceValidationArgs, rejected: readonly Rejected[], report: Report): void {
     const reported = new Set<string>();
     eachTrace(resource, (trace, place, subjectOf) => {
       for (const { name, why, trace: pattern } of rejected) {
@@ -86,4 +81,4 @@ export const rejectionRule = (
         report({ subject, actual: `has ${name} as ${place}`, expected: why });
       }
     });
-  });
+}

@@ -11,7 +11,7 @@ import {
   type RuleTexts,
   type Settings,
   stackRule,
-  type Threshold,
+  type Thresholds,
 } from "./rule";
 import { checkEach } from "./unknown";
 
@@ -19,7 +19,7 @@ import { checkEach } from "./unknown";
  * A rule about single resources that judges Helm releases. It reads a HelmRelease of Flux at the end of the preview,
  * because its source and its values can register after it.
  */
-export function releaseRule<T extends Readonly<Record<string, Threshold>>>(
+export function releaseRule<T extends Thresholds>(
   texts: RuleTexts<T>,
   check: (resource: ResourceValidationArgs, settings: Settings<T>, report: Report) => void,
 ): ResourceValidationPolicy & StackValidationPolicy {

@@ -73,7 +73,9 @@ export type Settings<T> = {
   readonly [K in keyof T]: T[K] extends { readonly default: infer D } ? Widened<D> : never;
 };
 
-export interface RuleTexts<T extends Readonly<Record<string, Threshold>>> {
+export type Thresholds = Readonly<Record<string, Threshold>>;
+
+export interface RuleTexts<T extends Thresholds> {
   readonly name: string;
   readonly description: string;
   readonly severity: Severity;
@@ -85,8 +87,6 @@ export interface RuleTexts<T extends Readonly<Record<string, Threshold>>> {
   /** Why one Kubernetes object cannot decide a mandatory rule. Without it, the rule needs a policy in `hybrid:admission`. */
   readonly noAdmissionPolicy?: string;
 }
-
-type Thresholds = Readonly<Record<string, Threshold>>;
 
 function metadata<T extends Thresholds>({ thresholds, ...texts }: RuleTexts<T>): Policy {
   return {
@@ -220,7 +220,7 @@ export function resourceRule<T extends Thresholds>(
   };
 }
 
-/** A rule that compares resources. It reads their outputs at the end of the preview. */
+/** The part of the other builders that runs at the end of the preview. No rule calls it directly. */
 export function stackRule<T extends Thresholds>(
   texts: RuleTexts<T>,
   check: (resources: readonly PolicyResource[], settings: Settings<T>, report: Report) => void,
@@ -251,7 +251,7 @@ export interface Program {
   readonly resources: readonly PolicyResource[];
 }
 
-/** A rule that compares resources by their inputs. It reads the `declaredInputs` at the end of the preview. */
+/** A rule that compares resources. It reads their `declaredInputs` and their outputs at the end of the preview. */
 export function programRule<T extends Thresholds>(
   texts: RuleTexts<T>,
   check: (program: Program, settings: Settings<T>, report: Report) => void,

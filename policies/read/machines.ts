@@ -47,15 +47,3 @@ export function machineOf(resource: ResourceValidationArgs): Machine | undefined
     ofKind: (kind) => ofKind(documents, kind),
   };
 }
-
-/** A setting that every machine must have. */
-export interface WantedSetting {
-  readonly kind?: string;
-  readonly path: readonly string[];
-  readonly expected: string;
-  readonly isRight: (value: unknown) => boolean;
-}
-
-/** Name of a setting in messages, such as "KubeSpanConfig.mtu". */
-export const settingName = ({ kind, path }: WantedSetting): string =>
-  [...(kind === undefined ? [] : [kind]), ...path].join(".");

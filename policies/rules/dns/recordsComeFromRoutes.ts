@@ -1,4 +1,5 @@
-import { chartRule } from "../../engine/chartRule";
+import { checkChartValues } from "../../engine/chartValues";
+import { releaseRule } from "../../engine/releaseRule";
 import { nameList } from "../../engine/nameList";
 import { toStrings } from "../../../config/base/values";
 
@@ -6,7 +7,7 @@ import { toStrings } from "../../../config/base/values";
  * A Service has an address inside the cluster. Without an owner id, ExternalDNS deletes records that it
  * did not create.
  */
-export const recordsComeFromRoutes = chartRule(
+export const recordsComeFromRoutes = releaseRule(
   {
     name: "records-come-from-routes",
     description:
@@ -25,8 +26,7 @@ export const recordsComeFromRoutes = chartRule(
       ),
     },
   },
-  "external-dns",
-  ({ sources }) => [
+  (resource, { sources }, report) => { checkChartValues(resource, "external-dns", report, [
     {
       path: "sources",
       expected: sources.join(", "),
@@ -51,5 +51,5 @@ export const recordsComeFromRoutes = chartRule(
       expected: "the zones",
       isRight: (value) => toStrings(value).length > 0,
     },
-  ],
+  ]); },
 );

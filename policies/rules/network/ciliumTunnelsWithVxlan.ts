@@ -1,7 +1,8 @@
-import { chartRule } from "../../engine/chartRule";
+import { checkChartValues } from "../../engine/chartValues";
+import { releaseRule } from "../../engine/releaseRule";
 
 /** Native routing needs all nodes on one network. Packets between the sites are lost. */
-export const ciliumTunnelsWithVxlan = chartRule(
+export const ciliumTunnelsWithVxlan = releaseRule(
   {
     name: "cilium-tunnels-with-vxlan",
     description: "Cilium uses VXLAN tunnels and replaces kube-proxy.",
@@ -11,8 +12,7 @@ export const ciliumTunnelsWithVxlan = chartRule(
       "set `routingMode: tunnel`, `tunnelProtocol: vxlan` and `kubeProxyReplacement: true`, and remove `autoDirectNodeRoutes`.",
     thresholds: {},
   },
-  "cilium",
-  () => [
+  (resource, _settings, report) => { checkChartValues(resource, "cilium", report, [
     { path: "routingMode", expected: "tunnel", isRight: (value) => value === "tunnel" },
     { path: "tunnelProtocol", expected: "vxlan", isRight: (value) => value === "vxlan" },
     { path: "autoDirectNodeRoutes", expected: "false", isRight: (value) => value !== true },
@@ -21,5 +21,5 @@ export const ciliumTunnelsWithVxlan = chartRule(
       expected: "true",
       isRight: (value) => String(value) === "true",
     },
-  ],
+  ]); },
 );

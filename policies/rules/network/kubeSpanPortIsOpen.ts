@@ -2,7 +2,7 @@ import type { PolicyResource } from "@pulumi/policy";
 import { isNodeMachine } from "../../read/ancestry";
 import { attachedFirewalls } from "../../read/attachedFirewalls";
 import { isCovered, opened, type PortSpan } from "../../read/firewalls";
-import { stackRule } from "../../engine/rule";
+import { programRule } from "../../engine/rule";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { checkEach, unchecked } from "../../engine/unknown";
 import { elementReaders, valueAt } from "../../../config/base/values";
@@ -32,7 +32,7 @@ function letsIn(firewall: PolicyResource, span: PortSpan): boolean {
 }
 
 /** Home is behind NAT, and its address changes. It opens every tunnel to the VPS. */
-export const kubeSpanPortIsOpen = stackRule(
+export const kubeSpanPortIsOpen = programRule(
   {
     name: "kube-span-port-is-open",
     description: "The firewall of every VPS node accepts KubeSpan from everywhere.",
@@ -50,7 +50,7 @@ export const kubeSpanPortIsOpen = stackRule(
       },
     },
   },
-  (resources, { kubeSpanPort }, report) => {
+  ({ resources }, { kubeSpanPort }, report) => {
     const span = { protocol: "udp", from: kubeSpanPort, to: kubeSpanPort };
     checkEach(
       resources.filter(

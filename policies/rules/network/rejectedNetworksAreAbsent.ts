@@ -1,4 +1,5 @@
-import { type Rejected, rejectionRule } from "../../engine/rejected";
+import { checkRejected, type Rejected } from "../../engine/rejected";
+import { releaseRule } from "../../engine/releaseRule";
 
 const rejected: readonly Rejected[] = [
   {
@@ -24,13 +25,14 @@ const rejected: readonly Rejected[] = [
 ];
 
 /** KubeSpan already connects the nodes, and a floating address cannot move between the sites. */
-export const rejectedNetworksAreAbsent = rejectionRule(
+export const rejectedNetworksAreAbsent = releaseRule(
   {
     name: "rejected-networks-are-absent",
     description: "No Tailscale, MetalLB, kube-vip or ingress-nginx is installed.",
     severity: "high",
     enforcementLevel: "advisory",
     remediationSteps: "see docs/reference/decisions.md for the alternative.",
+    thresholds: {},
   },
-  rejected,
+  (resource, _settings, report) => { checkRejected(resource, rejected, report); },
 );

@@ -1,12 +1,12 @@
 import { clusterNodes, nodeSubject, nodeText } from "../../read/clusterNodes";
-import { stackRule } from "../../engine/rule";
+import { programRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
 
 /**
  * Nodes with the same name replace each other in Kubernetes. Nodes with the same address get the machine
  * config of each other.
  */
-export const nodeNamesAndAddressesAreUnique = stackRule(
+export const nodeNamesAndAddressesAreUnique = programRule(
   {
     name: "node-names-and-addresses-are-unique",
     description: "No two nodes have the same host name or address.",
@@ -15,7 +15,7 @@ export const nodeNamesAndAddressesAreUnique = stackRule(
     remediationSteps: "give each entry of `hybrid:nodes` its own name and address.",
     thresholds: {},
   },
-  (resources, _settings, report) => {
+  ({ resources }, _settings, report) => {
     const nodes = clusterNodes(resources);
     const owners = { hostname: new Map<string, string>(), address: new Map<string, string>() };
 

@@ -4,7 +4,7 @@ import type { PolicyResource } from "@pulumi/policy";
 import { reach } from "../../read/addresses";
 import { ancestors } from "../../read/ancestry";
 import { clusterNodes, nodeSubject, nodeText } from "../../read/clusterNodes";
-import { type Report, stackRule } from "../../engine/rule";
+import { type Report, programRule } from "../../engine/rule";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { checkEach, collectUnknowns } from "../../engine/unknown";
 import { elementReaders, formatJson, valueAt } from "../../../config/base/values";
@@ -85,7 +85,7 @@ function checkGuest(guest: PolicyResource, ranges: readonly string[], report: Re
  * Home is behind NAT and reaches a VPS only at a public IPv4 address. A home node with such an address
  * is on the internet without a firewall of this program.
  */
-export const onlyVpsNodesArePublic = stackRule(
+export const onlyVpsNodesArePublic = programRule(
   {
     name: "only-vps-nodes-are-public",
     description: "VPS nodes have a public IPv4 address, and home nodes have none.",
@@ -102,7 +102,7 @@ export const onlyVpsNodesArePublic = stackRule(
       privateCidrs: nameList("IPv4 ranges that are not public.", ...privateRanges),
     },
   },
-  (resources, { vpsWorkersAllowed, privateCidrs }, report) => {
+  ({ resources }, { vpsWorkersAllowed, privateCidrs }, report) => {
     const nodes = clusterNodes(resources);
     const isNodeOfVps = (ancestor: PolicyResource): boolean =>
       nodes.includes(ancestor) && nodeText(ancestor, "site") === "vps";

@@ -1,5 +1,5 @@
 import { clusters, controlPlanesBySite } from "../../read/clusterNodes";
-import { stackRule } from "../../engine/rule";
+import { programRule } from "../../engine/rule";
 import { fitsCount, siteCountSetting } from "../../engine/siteSetting";
 import { checkEach } from "../../engine/unknown";
 
@@ -7,7 +7,7 @@ const exactly = (place: string) =>
   siteCountSetting(`Exact number of control planes ${place}; -1 accepts every number.`);
 
 /** An even number of control planes tolerates no more failures than one fewer. */
-export const controlPlanesAreSplitOverSites = stackRule(
+export const controlPlanesAreSplitOverSites = programRule(
   {
     name: "control-planes-are-split-over-sites",
     description: "A cluster has an odd number of control planes.",
@@ -26,7 +26,7 @@ export const controlPlanesAreSplitOverSites = stackRule(
       },
     },
   },
-  (resources, settings, report) => {
+  ({ resources }, settings, report) => {
     checkEach(clusters(resources), (cluster) => {
       const { name: subject, urn } = cluster;
       const { vps, home, all } = controlPlanesBySite(cluster);

@@ -1,11 +1,11 @@
 import { majorityOf } from "../../../config/model/nodes/topology";
 import { clusters, controlPlanesBySite } from "../../read/clusterNodes";
-import { stackRule } from "../../engine/rule";
+import { programRule } from "../../engine/rule";
 import { atSite, coreSetting } from "../../engine/siteSetting";
 import { checkEach } from "../../engine/unknown";
 
 /** Without a majority of the etcd members, the Kubernetes API stops. */
-export const losingHomeLeavesQuorum = stackRule(
+export const losingHomeLeavesQuorum = programRule(
   {
     name: "losing-home-leaves-quorum",
     description:
@@ -24,7 +24,7 @@ export const losingHomeLeavesQuorum = stackRule(
       },
     },
   },
-  (resources, { coreSite, spareVpsMembers }, report) => {
+  ({ resources }, { coreSite, spareVpsMembers }, report) => {
     checkEach(clusters(resources), (cluster) => {
       const { vps, home, all } = controlPlanesBySite(cluster);
       const members = coreSite === "vps" ? vps : home;

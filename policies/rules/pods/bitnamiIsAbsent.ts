@@ -1,4 +1,5 @@
-import { type Rejected, rejectionRule } from "../../engine/rejected";
+import { checkRejected, type Rejected } from "../../engine/rejected";
+import { releaseRule } from "../../engine/releaseRule";
 
 const rejected: readonly Rejected[] = [
   {
@@ -9,7 +10,7 @@ const rejected: readonly Rejected[] = [
 ];
 
 /** Bitnami keeps only the newest free images, so a pinned one cannot be pulled again. */
-export const bitnamiIsAbsent = rejectionRule(
+export const bitnamiIsAbsent = releaseRule(
   {
     name: "bitnami-is-absent",
     description: "No chart or image is from Bitnami.",
@@ -17,6 +18,7 @@ export const bitnamiIsAbsent = rejectionRule(
     enforcementLevel: "advisory",
     remediationSteps:
       "use the official image of the software, and a `MariaDB` object for a database.",
+    thresholds: {},
   },
-  rejected,
+  (resource, _settings, report) => { checkRejected(resource, rejected, report); },
 );

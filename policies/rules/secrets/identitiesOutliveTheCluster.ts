@@ -1,6 +1,6 @@
 import type { PolicyResource } from "@pulumi/policy";
 import { ancestorOfType } from "../../read/ancestry";
-import { stackRule } from "../../engine/rule";
+import { programRule } from "../../engine/rule";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 
 /** Machine secrets, and every resource of PersistentAuth. */
@@ -17,7 +17,7 @@ function isIdentity(resource: PolicyResource): boolean {
  * Nodes with other machine secrets cannot join the cluster again, and data that is encrypted with a lost
  * key is lost.
  */
-export const identitiesOutliveTheCluster = stackRule(
+export const identitiesOutliveTheCluster = programRule(
   {
     name: "identities-outlive-the-cluster",
     description:
@@ -27,7 +27,7 @@ export const identitiesOutliveTheCluster = stackRule(
     remediationSteps: "create the resource in PersistentAuth with `protect: true`.",
     thresholds: {},
   },
-  (resources, _settings, report) => {
+  ({ resources }, _settings, report) => {
     for (const resource of resources.filter(isIdentity)) {
       const subject = `'${resource.name}' (${resource.type})`;
       const cluster = ancestorOfType(resource, resourceType.hybridCluster);

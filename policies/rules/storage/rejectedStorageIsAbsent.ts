@@ -1,4 +1,5 @@
-import { type Rejected, rejectionRule } from "../../engine/rejected";
+import { checkRejected, type Rejected } from "../../engine/rejected";
+import { releaseRule } from "../../engine/releaseRule";
 
 const ours = "local-path for data that replicates itself, Proxmox CSI at home, Hetzner CSI on VPS";
 const rejected: readonly Rejected[] = [
@@ -10,13 +11,14 @@ const rejected: readonly Rejected[] = [
 ];
 
 /** These systems need much processor time or write every block to several nodes. */
-export const rejectedStorageIsAbsent = rejectionRule(
+export const rejectedStorageIsAbsent = releaseRule(
   {
     name: "rejected-storage-is-absent",
     description: "No Longhorn, OpenEBS, Rook-Ceph, LINSTOR or Mayastor is installed.",
     severity: "high",
     enforcementLevel: "advisory",
     remediationSteps: "use the storage class hcloud-volumes, proxmox or local-path.",
+    thresholds: {},
   },
-  rejected,
+  (resource, _settings, report) => { checkRejected(resource, rejected, report); },
 );
