@@ -74,7 +74,7 @@ export const faultText = (
   name: string,
   faults: readonly string[],
 ): string =>
-  `${name}: its next boot would fail at ${faults.join(", ")}. Fix: ${bootFaultFix(stack)}`;
+  `${name}: its next boot would fail at ${faults.join(", ")}. Fix: ${bootFaultFix(`hybrid up --stack ${stack}`)}`;
 
 /** A node must not reboot with a machine config that it cannot boot with, whether that is deployed or not. */
 export function bootRefusals(

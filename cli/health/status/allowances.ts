@@ -12,7 +12,7 @@ import {
 import { hcloudStorageClass } from "../../../config/model/storage/volumeClasses";
 import { isAllowanceRefusal, lacksQuota, roomOfClaim } from "../../stack/cluster/hetznerClaims";
 import { createdAt, findNamed, labelOf, nameOf, namespaceOf } from "../../stack/cluster/objects";
-import { recreate, type StatusContext, timeOf, up } from "./context";
+import { afterRestore, recreate, type StatusContext, timeOf, up } from "./context";
 import type { Cause } from "./placementCause";
 import { type Note, type Problem, type Report, type Subject, subjectsOf } from "./report";
 
@@ -98,7 +98,7 @@ function refusalNotes(context: StatusContext, report: Report): readonly Note[] {
       name,
       kind: "allowance",
       text: `${involvedObject?.kind ?? ""} ${involvedObject?.name ?? ""}: ${cause}`,
-      next: adviceFor(context, message, name),
+      next: adviceFor(afterRestore(context), message, name),
     }));
 }
 
@@ -107,7 +107,7 @@ function liftedNotes(context: StatusContext): readonly Note[] {
   if (context.cluster.lists.namespaces.every((one) => labelOf(one, allowanceLabel) === ""))
     return [];
   const text = `a restore has lifted limits of ${key}`;
-  const next = `let the restore end. If it has ended, ${up(context)}`;
+  const next = `let the restore end. If it has ended, ${up(afterRestore(context))}`;
   return [{ name: "allowances", kind: "allowance", text, next }];
 }
 

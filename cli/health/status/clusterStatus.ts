@@ -12,7 +12,7 @@ import { withOutdatedPods } from "./outdatedPods";
 import { withQuotes } from "./quotes";
 import { askReboots, type TalosAccess, withReboots } from "./reboots";
 import type { Report } from "./report";
-import { withRestore } from "./restore";
+import { hasOpenRestore, withRestore } from "./restore";
 import { readSnapshot, type Snapshot } from "./snapshot";
 
 export interface Status {
@@ -33,7 +33,7 @@ export async function statusThrough(
   ]);
   const hasPostgres = cluster.lists.databases.length > 0;
   const settings = (hasPostgres ? undefined : wanted.withoutPostgres) ?? wanted.settings;
-  const context = { ...wanted, settings, cluster };
+  const context = { ...wanted, settings, cluster, hasOpenRestore: hasOpenRestore(wanted, cluster) };
   const { frozenSeconds } = cluster.clocks;
   if (frozenSeconds !== undefined)
     return { cluster, report: await withQuotes(api, frozenReport(judge(context), frozenSeconds)) };

@@ -17,7 +17,14 @@ import {
   nodeNameOf,
 } from "../../stack/cluster/objects";
 import { hasUnknownSecrets, isOrdinaryWait } from "../pods/podReport";
-import { entryOr, isAbout, lastWarningText, type StatusContext, timeOf } from "./context";
+import {
+  afterRestore,
+  entryOr,
+  isAbout,
+  lastWarningText,
+  type StatusContext,
+  timeOf,
+} from "./context";
 import { type DiskUse, isFull } from "./disks";
 import { imageCause } from "./imageCause";
 import { type Cause, describePod, deviceCause, firstCause } from "./placementCause";
@@ -93,7 +100,7 @@ function logOf(
   return {
     next,
     logCommand: next,
-    ...(context.entry && { entry: entryOr(context, "") }),
+    ...(context.entry && { entry: entryOr(afterRestore(context), "") }),
     ...(!hasUnknownSecrets(pod) && { log: { pod: nameOf(pod), container: name, previous } }),
   };
 }

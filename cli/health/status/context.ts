@@ -13,20 +13,36 @@ export interface StatusContext extends Wanted {
   readonly appName?: string | undefined;
   /** The entry of `hybrid:apps` that is judged, if the program creates its pods. */
   readonly entry?: { readonly path: string; readonly app: App };
+  /** A restore has not ended, so `hybrid up` and `hybrid replace-node` refuse to run. */
+  readonly hasOpenRestore?: boolean;
 }
 
-export const up = ({ stack }: Wanted): string => `hybrid up --stack ${stack}`;
+export const restoreCommand = ({ stack }: Wanted): string => `hybrid restore --stack ${stack}`;
+
+/** The command that deploys the stack file now. */
+export const up = (context: StatusContext): string =>
+  context.hasOpenRestore ? restoreCommand(context) : `hybrid up --stack ${context.stack}`;
+
+/** For advice that can wait for the end of a restore, such as a note. */
+export const afterRestore = (context: StatusContext): StatusContext => ({
+  ...context,
+  hasOpenRestore: false,
+});
+
+/** Takes the place of `hybrid replace-node` during a restore. */
+export const survivorRunbook = "docs/runbooks/disaster.md#a-survivor-is-off";
 
 /** Where the owner changes what is judged, and deploys it. */
 export const entryOr = (context: StatusContext, fallback: string): string =>
   context.entry ? `hybrid:${context.entry.path}, then ${up(context)}` : fallback;
 
 /** `hybrid up` compares the stack file with the state, so it does not undo a change in the cluster. */
-export const deployOr = (wanted: Wanted, command: string): string =>
-  wanted.isDeployed ? command : `${up(wanted)}. If it finds no change: ${command}`;
+export const deployOr = (context: StatusContext, command: string): string =>
+  context.isDeployed ? command : `${up(context)}. If it finds no change: ${command}`;
 
 /** The next step for an object of the program that the cluster lacks, or for a field that the program sets. */
-export const recreate = (wanted: Wanted): string => `${up(wanted)} --refresh`;
+export const recreate = (context: StatusContext): string =>
+  context.hasOpenRestore ? restoreCommand(context) : `${up(context)} --refresh`;
 
 /** How long a controller may take, and how long a maintenance or a copy of data. */
 export const [hourSeconds, daySeconds] = [3_600, 86_400];

@@ -3,7 +3,7 @@ import { machineSharesOf } from "../../../config/model/apps/shares";
 import { resolvedAppsOf } from "../../../config/model/apps/resolved";
 import { coreNamespaces, namespaceOwners } from "../../../config/model/cluster/installedParts";
 import { judgeEntry, judgeNamespace } from "./applications";
-import type { StatusContext } from "./context";
+import { afterRestore, type StatusContext } from "./context";
 import { judgeFlux } from "./flux";
 import { otherCertificates } from "./hostnames";
 import { judgeNodes } from "./nodes";
@@ -55,7 +55,7 @@ export function judge(context: StatusContext): Report {
     ),
     disks: cluster.disks,
     ...(unmeasuredShares.length > 0 && { unmeasuredShares }),
-    notes: notesOf(context).filter(({ name }) => !isOfTenant(name)),
+    notes: notesOf(afterRestore(context)).filter(({ name }) => !isOfTenant(name)),
     unread: Object.entries(cluster.unread).map(([list, reason]) => `${list}: ${reason}`),
   };
 }

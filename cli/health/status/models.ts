@@ -11,7 +11,7 @@ import * as objects from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
 import { jobCause } from "./applications";
 import { lostGpuProblem } from "./components/gpu";
-import { daySeconds, limited, recreate, type StatusContext, up } from "./context";
+import { afterRestore, daySeconds, limited, recreate, type StatusContext, up } from "./context";
 import { askNode } from "./disks";
 import { settlingSeconds } from "./starting";
 import { type ModelStatus, type Problem, type Report, worstOf } from "./report";
@@ -78,7 +78,7 @@ export async function withModels(
   );
   const path = `/api/v1/namespaces/${namespace}/pods/${objects.nameOf(pod)}/log`;
   const query = { container: "ollama", sinceSeconds: "60" };
-  let silence = `the server does not report them. Fix: ${up(context)}, then hybrid verify --only models`;
+  let silence = `the server does not report them. Fix: ${up(afterRestore(context))}, then hybrid verify --only models`;
   const asked = pod ? askNode(api, path, query) : undefined;
   const log = (await asked?.catch((error: unknown) => void (silence = messageOf(error)))) ?? "";
   const [, gpus, list] = [...log.matchAll(/^hybrid: (?:\w+ (\d))? models (.*)/gm)].at(-1) ?? [];

@@ -22,7 +22,7 @@ import {
 } from "../../stack/cluster/objects";
 import { mayRunOn, requestOf } from "../pods/podFit";
 import { lostGpuProblem } from "./components/gpu";
-import { lastWarning, recreate, type StatusContext, up } from "./context";
+import { lastWarning, recreate, type StatusContext, survivorRunbook, up } from "./context";
 import type { Problem } from "./report";
 import { roomOnNode } from "./room";
 import type { Snapshot } from "./snapshot";
@@ -30,10 +30,7 @@ import type { Snapshot } from "./snapshot";
 /* Why a pod has no node that works. */
 
 /** A problem before its state is known. */
-export interface Cause extends Omit<Problem, "state"> {
-  /** Of a pod that has lost its node: whether `next` links to a runbook. */
-  readonly hasRunbook?: true;
-}
+export type Cause = Omit<Problem, "state">;
 
 export const describePod = (pod: Pod): string =>
   `kubectl -n ${namespaceOf(pod)} describe pod ${nameOf(pod)}`;
@@ -59,7 +56,7 @@ const hasDisk = (cluster: Snapshot, pod: Pod): boolean =>
 export const outOfService = "node.kubernetes.io/out-of-service";
 
 export function lostNodeCause(
-  { cluster }: StatusContext,
+  { cluster, hasOpenRestore }: StatusContext,
   pod: Pod,
   nodes: readonly string[],
 ): Cause {
@@ -70,11 +67,14 @@ export function lostNodeCause(
   const move = canMove
     ? `. Or make sure that it is off, then: kubectl taint node ${first} ${outOfService}=nodeshutdown:NoExecute (docs/runbooks/lost-nodes.md#move-its-volumes)`
     : "";
-  const next = `bring ${nodes.join(" or ")} back${move}. If it is lost for good: hybrid replace-node ${first}`;
-  if (!hasDisk(cluster, pod))
-    return { kind: "node", cause: `it needs ${names}, which ${verb} not respond`, next };
-  const cause = `its volume is on ${names}, which ${verb} not respond`;
-  return { kind: "volume", cause, next, ...(canMove && { hasRunbook: true }) };
+  const ifLost = hasOpenRestore ? survivorRunbook : `hybrid replace-node ${first}`;
+  const advice: Pick<Cause, "next" | "hasRunbook"> = {
+    next: `bring ${nodes.join(" or ")} back${move}. If it is lost for good: ${ifLost}`,
+    ...((canMove || hasOpenRestore) && { hasRunbook: true }),
+  };
+  return hasDisk(cluster, pod)
+    ? { kind: "volume", cause: `its volume is on ${names}, which ${verb} not respond`, ...advice }
+    : { kind: "node", cause: `it needs ${names}, which ${verb} not respond`, ...advice };
 }
 
 /** The taints that Kubernetes and Cilium add for the condition of a node. */

@@ -11,7 +11,7 @@ import { findNamed, nodeAddressOf } from "../../stack/cluster/objects";
 import { readTalosconfig } from "../../stack/cluster/talosconfig";
 import { bootFaultFix, waitingChangesOf } from "../../stack/cluster/waitingChanges";
 import type { StackContext } from "../../stack/context";
-import type { StatusContext } from "./context";
+import { type StatusContext, up } from "./context";
 import { type Note, type Problem, type Report, worstOf } from "./report";
 
 /* Changes that wait for a reboot. Kubernetes does not show them, so the status asks the Talos API. */
@@ -48,26 +48,24 @@ function notChecked(name: string, cause: string, next: string): Note {
 }
 
 function problemsOf(
-  stack: string,
+  context: StatusContext,
   node: NodeSettings,
   changes: readonly string[],
   faults: readonly string[],
 ): readonly Problem[] {
   if (faults.length > 0) {
     const cause = `its next boot will fail at ${faults.join(", ")}`;
-    return [{ kind: "reboot", state: "degraded", cause, next: bootFaultFix(stack) }];
+    return [{ kind: "reboot", state: "degraded", cause, next: bootFaultFix(up(context)) }];
   }
   if (changes.length === 0) return [];
   const cause = `it needs a reboot for ${changes.join(", ")}`;
-  const next = `hybrid upgrade --stack ${stack}${needsGpuConsent(node) ? " --gpu" : ""}`;
+  const next = `hybrid upgrade --stack ${context.stack}${needsGpuConsent(node) ? " --gpu" : ""}`;
   return [{ kind: "reboot", state: "pending", cause, next }];
 }
 
 /** Asks the ready nodes. Any other node has its problem already. */
-export async function askReboots(
-  { settings, cluster, stack }: StatusContext,
-  access?: TalosAccess,
-): Promise<Reboots> {
+export async function askReboots(context: StatusContext, access?: TalosAccess): Promise<Reboots> {
+  const { settings, cluster, stack } = context;
   const problems = new Map<string, readonly Problem[]>();
   if (access === undefined) return { problems, notes: [] };
   const { credentials } = access;
@@ -89,7 +87,7 @@ export async function askReboots(
         credentials,
         request,
       );
-      problems.set(node.name, problemsOf(stack, node, [...ofConfig, ...ofVm], faults));
+      problems.set(node.name, problemsOf(context, node, [...ofConfig, ...ofVm], faults));
       const next = `hybrid doctor --stack ${stack}`;
       return unknown === undefined ? [] : [notChecked(node.name, unknown, next)];
     }),

@@ -60,6 +60,8 @@ export interface Problem {
   /** What still works, and what does not. */
   readonly impact?: string;
   readonly next: string;
+  /** `next` links to a runbook, so the row of a service adds no link of its own. */
+  readonly hasRunbook?: true;
   /** In the words of Kubernetes or of an operator. */
   readonly detail?: string | undefined;
   /** The namespace whose secrets `detail` and `lastLines` could contain. */

@@ -1,38 +1,36 @@
 import { recordName } from "../../../config/base/pulumi/restoreRun";
 import { steps } from "../../backups/loss/record";
 import { findNamed } from "../../stack/cluster/objects";
-import { daySeconds, limited, recreate, type StatusContext, up } from "./context";
-import type { ProblemKind, Report, Subject } from "./report";
+import type { Wanted } from "../../stack/wantedSettings";
+import { daySeconds, limited, restoreCommand, type StatusContext } from "./context";
+import type { Problem, ProblemKind, Report, Subject } from "./report";
+import type { Snapshot } from "./snapshot";
 
-/** A restore defers objects, and refuses pods, backups and Flux. */
-const ofRestore: readonly ProblemKind[] = ["missing", "refused", "route", "backup", "flux"];
+/** A restore defers objects, and refuses pods, backups and Flux. Only its end mends these problems. */
+const causedByRestore: readonly ProblemKind[] = ["missing", "refused", "route", "backup", "flux"];
 
-/** During an unfinished restore, `hybrid up` and `hybrid replace-node` refuse to run, and only the restore releases what it holds back. */
+const recordIn = (cluster: Snapshot) => findNamed(cluster.lists.restores, recordName);
+
+/** Whether the project or the cluster knows of a restore that has not ended. */
+export function hasOpenRestore({ isRestoring }: Wanted, cluster: Snapshot): boolean {
+  const record = recordIn(cluster);
+  return isRestoring === true || (record !== undefined && record.data?.[steps.end] === undefined);
+}
+
+/** Adds a row for an open restore, and names the restore as the next step of the problems that it causes. */
 export function withRestore(context: StatusContext, report: Report): Report {
-  const record = findNamed(context.cluster.lists.restores, recordName);
-  const hasEnded = record === undefined || record.data?.[steps.end] !== undefined;
-  if (hasEnded && !context.isRestoring) return report;
-  const next = `hybrid restore --stack ${context.stack}`;
+  if (!context.hasOpenRestore) return report;
+  const { cluster } = context;
+  const next = restoreCommand(context);
   const advised = <Own extends Subject>(subject: Own): Own => ({
     ...subject,
-    problems: subject.problems.map((problem) => ({
-      ...problem,
-      next: ofRestore.includes(problem.kind)
-        ? next
-        : problem.next
-            .replaceAll(recreate(context), next)
-            .replaceAll(up(context), next)
-            .replace(/hybrid replace-node .*/, "docs/runbooks/disaster.md#a-survivor-is-off"),
-    })),
+    problems: subject.problems.map((problem) =>
+      causedByRestore.includes(problem.kind) ? { ...problem, next } : problem,
+    ),
   });
-  const wait = { kind: "restore", state: "pending", cause: "it has not ended", next } as const;
-  const problem = limited(
-    context.cluster,
-    wait,
-    record?.metadata?.creationTimestamp,
-    "degraded",
-    daySeconds,
-  );
+  const wait: Problem = { kind: "restore", state: "pending", cause: "it has not ended", next };
+  const start = recordIn(cluster)?.metadata?.creationTimestamp;
+  const problem = limited(cluster, wait, start, "degraded", daySeconds);
   const counts = { version: "", urls: [], readyPods: 0, wantedPods: 0 };
   return {
     ...report,
@@ -42,7 +40,7 @@ export function withRestore(context: StatusContext, report: Report): Report {
       { name: "restore", source: "stack", state: problem.state, problems: [problem], ...counts },
     ],
     applications: report.applications.map(advised),
-    // A test refuses to run meanwhile.
+    // `hybrid backup --test` refuses to run meanwhile.
     notes: report.notes.filter(({ kind }) => kind !== "backup-test"),
     flux: report.flux.map(advised),
     objects: report.objects.map(advised),

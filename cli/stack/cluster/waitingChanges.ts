@@ -19,8 +19,8 @@ export interface WaitingChanges {
   readonly unknown?: string;
 }
 
-export const bootFaultFix = (stack: string): string =>
-  `remove that from hybrid:talosPatches, and run 'hybrid up --stack ${stack}' before the node reboots`;
+export const bootFaultFix = (deployCommand: string): string =>
+  `remove that from hybrid:talosPatches, and run '${deployCommand}' before the node reboots`;
 
 function lackingSizes(node: NodeSettings, { memoryMiB, cores }: BootState): readonly string[] {
   if (!isVm(node)) return [];

@@ -4,7 +4,7 @@ import { majorityOf } from "../../../../config/model/nodes/topology";
 import { ageText } from "../../../base/terminal/amounts";
 import { conditionOf, findNamed, hasCondition, labelOf } from "../../../stack/cluster/objects";
 import { leaseSeconds, renewalOf } from "../clocks";
-import type { StatusContext } from "../context";
+import { type StatusContext, survivorRunbook } from "../context";
 import type { Problem, Report, ServiceStatus, Subject } from "../report";
 import type { Snapshot } from "../snapshot";
 
@@ -42,13 +42,19 @@ function storesLease(cluster: Snapshot, name: string): boolean | undefined {
     .some((lease) => isCurrent(cluster, lease, name));
 }
 
-function memberFault({ cluster }: StatusContext, name: string): Problem | undefined {
+function memberFault(
+  { cluster, hasOpenRestore }: StatusContext,
+  name: string,
+): Problem | undefined {
   const node = findNamed(cluster.lists.nodes, name);
   const stores = storesLease(cluster, name);
   if (node === undefined || stores === true) return undefined;
   const common = { kind: "quorum", state: "degraded" } as const;
   if (hasCondition(node, "Ready", "Unknown")) {
-    const next = `bring ${name} back. If it is lost for good: hybrid replace-node ${name}. See docs/runbooks/replace-nodes.md#the-node-is-lost`;
+    const ifLost = hasOpenRestore
+      ? survivorRunbook
+      : `hybrid replace-node ${name}. See docs/runbooks/replace-nodes.md#the-node-is-lost`;
+    const next = `bring ${name} back. If it is lost for good: ${ifLost}`;
     return { ...common, cause: `etcd has lost its member on ${name}`, next };
   }
   if (stores === undefined || !isReady(node)) return undefined;

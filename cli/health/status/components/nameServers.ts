@@ -35,6 +35,7 @@ export function withDnsImpact(
         state: problem.state,
         cause: `${workload.name} cannot start without its Galera node`,
         next: `repair Galera first (${runbook})`,
+        hasRunbook: true,
       }
     : problem;
   // An old pod still serves after a failed update.
@@ -51,7 +52,7 @@ export function withDnsImpact(
   return {
     ...found,
     cause: `the name server on ${node} is down: ${found.cause}`,
-    next: waitsForGalera ? found.next : `${found.next} (${runbook})`,
+    next: found.hasRunbook ? found.next : `${found.next} (${runbook})`,
     state: working > 0 ? "degraded" : "down",
     impact:
       working > 0
