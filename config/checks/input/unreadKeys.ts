@@ -8,43 +8,49 @@ import { valueAt } from "../../base/values";
 import { completeAppsOf } from "../common/appEntries";
 import type { Check, PartialSettings } from "../common/check";
 
-const namesIn = ({ env, secrets }: AppExtension = {}): readonly string[] =>
+const variableNames = ({ env, secrets }: AppExtension = {}): readonly string[] =>
   Object.keys({ ...env, ...secrets });
 
-function problemsOf(
-  { path, entry: own, app, extensions }: ResolvedApp,
+/** A warning for each key of a ready-made application whose variables nothing reads. */
+function unreadKeysOf(
+  { path, entry, app, extensions }: ResolvedApp,
   settings: PartialSettings,
 ): readonly Problem[] {
-  const entry = entryOf(own);
-  if (entry === undefined) return [];
-  const ofFeature = (feature: string): readonly string[] =>
-    namesIn(extensions.find(({ key }) => key === feature)?.extension);
-  const sendsMail = app.smtp === true && entry.settings(factsOf(own, settings))["smtp"] === true;
+  const readyMade = entryOf(entry);
+  if (readyMade === undefined) return [];
+  const variablesFrom = (feature: string): readonly string[] =>
+    variableNames(extensions.find(({ key }) => key === feature)?.extension);
+  const smtpVariables = variableNames(app.extension).filter((name) => name.startsWith("SMTP_"));
+  // The catalogue's own database and mail settings need no check.
+  const hasOwnDatabase = readyMade.database !== undefined;
+  const hasOwnSmtp =
+    app.smtp === true && readyMade.settings(factsOf(entry, settings))["smtp"] === true;
   const variablesByKey = {
-    database: entry.database === undefined ? ofFeature("postgres") : [],
-    bucket: ofFeature("buckets"),
-    sendsEvents: ofFeature("serverless"),
-    smtp: sendsMail ? [] : namesIn(app.extension).filter((name) => name.startsWith("SMTP_")),
+    database: hasOwnDatabase ? [] : variablesFrom("postgres"),
+    bucket: variablesFrom("buckets"),
+    sendsEvents: variablesFrom("serverless"),
+    smtp: hasOwnSmtp ? [] : smtpVariables,
   };
-  const isRead = (name: string): boolean =>
-    entry.reads?.includes(name) === true || mentions(app, name);
+  const isRead = (variable: string): boolean =>
+    readyMade.reads?.includes(variable) === true || mentions(app, variable);
   return Object.entries(variablesByKey)
-    .filter(([key, names]) => isOn(valueAt(own, key)) && names.length > 0 && !names.some(isRead))
-    .map(([key, names]) => ({
+    .filter(([key]) => isOn(valueAt(entry, key)))
+    .filter(([, variables]) => variables.length > 0 && !variables.some(isRead))
+    .map(([key, variables]) => ({
       path: `${path}.${key}`,
-      message: `has no effect: no setting of ${entry.title} refers to ${names.join(", ")}`,
+      message: `has no effect: no setting of ${readyMade.title} refers to ${variables.join(", ")}`,
       // The owner can have entered the values on the application's own pages.
       isWarning: true,
       ...changesFix(
         [{ path: `${path}.${key}` }],
-        `pass the values on in 'env' or 'templates', as $(${names[0] ?? ""})`,
+        `pass the values on in 'env' or 'templates', as $(${variables[0] ?? ""})`,
       ),
     }));
 }
 
 /** A ready-made application reads the variables that its keys give it. The login checks its own key. */
 export const unreadKeys: Check = (settings) =>
-  completeAppsOf(settings).flatMap((app) => problemsOf(app, settings));
+  completeAppsOf(settings).flatMap((app) => unreadKeysOf(app, settings));
 
 /** For a stack in which no feature reads the key `metrics`. */
 export const unreadMetrics: Check = (settings) =>
