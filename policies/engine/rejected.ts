@@ -69,16 +69,20 @@ function eachTrace(
 }
 
 /** Reports each software of a resource once for each place. */
-export function checkRejected(resource: ResourceValidationArgs, rejected: readonly Rejected[], report: Report): void {
-    const reported = new Set<string>();
-    eachTrace(resource, (trace, place, subjectOf) => {
-      for (const { name, why, trace: pattern } of rejected) {
-        if (!pattern.test(trace)) continue;
-        const subject = subjectOf();
-        const key = `${subject} ${place} ${name}`;
-        if (reported.has(key)) continue;
-        reported.add(key);
-        report({ subject, actual: `has ${name} as ${place}`, expected: why });
-      }
-    });
+export function checkRejected(
+  resource: ResourceValidationArgs,
+  rejected: readonly Rejected[],
+  report: Report,
+): void {
+  const reported = new Set<string>();
+  eachTrace(resource, (trace, place, subjectOf) => {
+    for (const { name, why, trace: pattern } of rejected) {
+      if (!pattern.test(trace)) continue;
+      const subject = subjectOf();
+      const key = `${subject} ${place} ${name}`;
+      if (reported.has(key)) continue;
+      reported.add(key);
+      report({ subject, actual: `has ${name} as ${place}`, expected: why });
+    }
+  });
 }

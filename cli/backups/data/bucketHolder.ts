@@ -11,7 +11,8 @@ import { objectAt } from "../../../config/base/json";
 import type { CronJob } from "../../../config/base/kubernetes/kinds/builtIn";
 import { printable } from "../../base/terminal/printable";
 import { Application } from "../../stack/cluster/application";
-import { claimsOfCronJob, runStep } from "../../stack/cluster/job";
+import { claimsOfCronJob } from "../../stack/cluster/cronJob";
+import { runStep } from "../../stack/cluster/job";
 import { bucketFix } from "../volumes/snapshots";
 import type { BackupContext, Holder, Log, PreparedRestore, RestoreRequest } from "./holder";
 import { anotherBackup, listSeries, saveForUndo } from "./series";
@@ -45,7 +46,7 @@ async function prepareRestore(
   if (!isAfterLoss && !isContinued)
     await runStep(app, {
       ...target,
-      verifies: true,
+      kind: "verification",
       sizeBytes: backup.sizeBytes,
       title: `verifying the backup of the bucket ${bucket}`,
       script: bucketVerifyScript,
@@ -74,7 +75,9 @@ async function prepareRestore(
     write: async (replaces, restoreId) => {
       await runStep(app, {
         template,
-        writes: { targets: [`bucket/${bucket}`], restoreId },
+        kind: "write",
+        targets: [`bucket/${bucket}`],
+        restoreId,
         variables: { ...variables, OVERWRITE: replaces && !isAfterLoss ? "always" : "never" },
         title: `restoring the bucket ${bucket}`,
         script: bucketRestoreScript,
@@ -103,7 +106,7 @@ export function bucketHolder(context: BackupContext, own: OwnBucket, isOnly: boo
       await runStep(app(log), {
         template: await template(),
         title: isOnly ? "backing up the bucket" : "backing up the buckets",
-        isBackup: true,
+        kind: "backup",
         fix: bucketFix,
         givesUp: true,
       });

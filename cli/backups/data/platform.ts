@@ -26,7 +26,7 @@ async function holderOf(
       backUp: async (log) => {
         const app = new Application(context, job.namespace, log);
         const title = "taking a snapshot";
-        await runStep(app, { title, template, fix, givesUp: true, isBackup: true });
+        await runStep(app, { title, template, fix, givesUp: true, kind: "backup" });
       },
     },
   ];

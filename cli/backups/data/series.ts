@@ -1,7 +1,7 @@
 import { listSeriesScript, type SeriesKind, undoHost } from "../../../components/backup/series";
 import type { JsonObject } from "../../../config/base/json";
 import type { Application } from "../../stack/cluster/application";
-import type { JobStep } from "../../stack/cluster/job";
+import type { JobOptions } from "../../stack/cluster/jobStep";
 import {
   backupOfSnapshot,
   pathOf,
@@ -29,7 +29,7 @@ function backupOf(snapshot: JsonObject, kind: SeriesKind): TaggedBackup {
 /** Oldest first. @param path empty for all of the kind */
 export async function listSeries(
   app: Application,
-  target: Pick<JobStep, "template" | "claims">,
+  target: Pick<JobOptions, "template" | "claims">,
   kind: SeriesKind,
   path: string,
 ): Promise<readonly TaggedBackup[]> {
@@ -47,7 +47,7 @@ export async function listSeries(
 export function saveForUndo(
   app: Application,
   kind: SeriesKind,
-  step: Omit<JobStep, "results">,
+  step: Omit<JobOptions, "results">,
 ): Promise<string> {
   const variables = { ...step.variables, SERIES: undoHost(kind) };
   return saveSnapshot(app, { ...step, variables });

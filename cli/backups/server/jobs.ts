@@ -2,7 +2,8 @@ import { FixableError } from "../../../config/base/fixableError";
 import { backupNamespace } from "../../../config/model/backups/server";
 import type { CronJob } from "../../../config/base/kubernetes/kinds/builtIn";
 import { Application } from "../../stack/cluster/application";
-import { runStep, type JobStep } from "../../stack/cluster/job";
+import { runStep } from "../../stack/cluster/job";
+import type { JobOptions } from "../../stack/cluster/jobStep";
 import { maintenanceCronJob } from "./maintenance";
 
 /** The template of the jobs beside the backup server. */
@@ -16,7 +17,7 @@ export async function serverTemplate({ name, cluster }: Application): Promise<Cr
 }
 
 /** Runs a script of `components/backup/scripts.ts` on the repository of an application. */
-export const runBesideServer = (app: Application, step: JobStep): Promise<readonly string[]> =>
+export const runBesideServer = (app: Application, step: JobOptions): Promise<readonly string[]> =>
   runStep(new Application(app, backupNamespace, app.log), {
     ...step,
     givesUp: true,

@@ -12,7 +12,8 @@ import { printable } from "../../base/terminal/printable";
 import type { Terminal } from "../../base/terminal/terminal";
 import type { Application } from "../../stack/cluster/application";
 import { isVolumeBackup } from "../../stack/cluster/cronJob";
-import { runStep, type JobStep } from "../../stack/cluster/job";
+import { runStep } from "../../stack/cluster/job";
+import type { JobOptions } from "../../stack/cluster/jobStep";
 import { firstNames } from "../../stack/texts";
 import { runBesideServer, serverTemplate } from "./jobs";
 import { recordRepair } from "./maintenance";
@@ -21,7 +22,7 @@ const fix = "correct the cause, and repeat the command. 'hybrid doctor' checks t
 
 /** Runs a script beside the server. @returns the lines that start with `word`, without it */
 type Run = (
-  step: Pick<JobStep, "title" | "script" | "variables">,
+  step: Pick<JobOptions, "title" | "script" | "variables">,
   word?: string,
 ) => Promise<string[]>;
 

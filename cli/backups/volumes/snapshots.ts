@@ -12,7 +12,8 @@ import {
 } from "../../../config/base/json";
 import { withOldBackups } from "../../../migrations/backups/oldRepositories";
 import type { Application } from "../../stack/cluster/application";
-import { type JobStep, runStep } from "../../stack/cluster/job";
+import { runStep } from "../../stack/cluster/job";
+import type { JobOptions } from "../../stack/cluster/jobStep";
 import type { Backup } from "../data/holder";
 import { migrationJobs } from "../server/migrationJobs";
 import { textsAt } from "../../base/textsAt";
@@ -29,7 +30,7 @@ export const pathOf = (snapshot: JsonObject): string =>
 /** Runs a script that prints snapshots of restic as JSON. */
 export async function readSnapshots(
   app: Application,
-  step: Pick<JobStep, "template" | "script" | "claims" | "variables">,
+  step: Pick<JobOptions, "template" | "script" | "claims" | "variables">,
 ): Promise<readonly JsonObject[]> {
   const [json = "[]"] = await runStep(app, {
     ...step,
@@ -58,7 +59,7 @@ export function withFailedRuns(all: readonly JsonObject[]): readonly JsonObject[
 /** Runs a script that takes a snapshot. @returns the id of the snapshot */
 export async function saveSnapshot(
   app: Application,
-  step: Omit<JobStep, "results">,
+  step: Omit<JobOptions, "results">,
 ): Promise<string> {
   const [saved = ""] = await runStep(app, { ...step, results: /^snapshot \w+ saved/ });
   const id = saved.split(" ")[1];

@@ -7,8 +7,9 @@ import type { CronJob } from "../../../config/base/kubernetes/kinds/builtIn";
 import { idInOwnRepository } from "../../../migrations/backups/oldRepositories";
 import { printable } from "../../base/terminal/printable";
 import { Application, type ClusterWork } from "../../stack/cluster/application";
-import { isVolumeBackup, podOfCronJob } from "../../stack/cluster/cronJob";
-import { claimsOfCronJob, runStep, type JobStep } from "../../stack/cluster/job";
+import { claimsOfCronJob, isVolumeBackup, podOfCronJob } from "../../stack/cluster/cronJob";
+import { runStep } from "../../stack/cluster/job";
+import type { JobOptions, JobStep } from "../../stack/cluster/jobStep";
 import { namespaceOf } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";
 import type {
@@ -29,14 +30,14 @@ import { writeFiles } from "./writeFiles";
 
 /* The volumes of an application. Its CronJobs `backup` and `restore` are the templates of all Jobs. */
 
-type Target = Pick<JobStep, "template" | "claims" | "variables">;
+type Target = Pick<JobOptions, "template" | "claims" | "variables">;
 
 export async function backUpVolumes(app: Application): Promise<void> {
   await runStep(app, {
     title: "backing up the volumes",
     fix: bucketFix,
     template: await app.cronJob("backup"),
-    isBackup: true,
+    kind: "backup",
     givesUp: true,
   });
 }
@@ -80,7 +81,7 @@ export const testClaim = (
   app: Application,
   claim: string,
   { id, sizeBytes }: Backup,
-  stepFor: (scratch: string) => Promise<Pick<JobStep, "template" | "claims" | "fix">>,
+  stepFor: (scratch: string) => Promise<Pick<JobOptions, "template" | "claims" | "fix">>,
   homeClass?: string,
 ): Promise<void> =>
   withScratchVolume(app, { like: claim, sizeBytes, homeClass }, async (scratch) => {
@@ -143,7 +144,7 @@ async function prepareRestore(
   if (!isAfterLoss && !isContinued)
     await runStep(app, {
       ...target,
-      verifies: true,
+      kind: "verification",
       givesUp: true,
       sizeBytes: backup.sizeBytes,
       title: "verifying the backup",
@@ -157,7 +158,9 @@ async function prepareRestore(
       const step: JobStep = {
         ...target,
         title: "restoring the volumes",
-        writes: { targets: claims, restoreId },
+        kind: "write",
+        targets: claims,
+        restoreId,
         givesUp: true,
         variables: { ...variables, ...writeVariables(replaces, restoreId, isAfterLoss) },
         fix: `${writeFix} enlarge the volume in the stack file${isAfterLoss ? filesFix(app.name, backup) : ""}`,

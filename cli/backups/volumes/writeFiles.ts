@@ -2,7 +2,8 @@ import { restoreScript, salvageScript } from "../../../components/apps/backupScr
 import { FixableError } from "../../../config/base/fixableError";
 import { printable } from "../../base/terminal/printable";
 import type { Application } from "../../stack/cluster/application";
-import { type JobStep, runStep } from "../../stack/cluster/job";
+import { runStep } from "../../stack/cluster/job";
+import type { JobStep } from "../../stack/cluster/jobStep";
 
 /** A restore has written all intact files, and none of those that the message lists. */
 export class LostFilesError extends FixableError {}

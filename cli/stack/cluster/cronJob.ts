@@ -10,6 +10,11 @@ import { nameOf } from "./objects";
 export const podOfCronJob = (cronJob: CronJob | undefined): PodTemplate =>
   cronJob?.spec?.jobTemplate?.spec?.template ?? {};
 
+export const claimsOfCronJob = (template: CronJob): readonly string[] =>
+  (podOfCronJob(template).spec?.volumes ?? [])
+    .filter((volume) => volume.persistentVolumeClaim !== undefined)
+    .map((volume) => volume.name ?? "");
+
 /** Whether a pod, or the template of one, belongs to a backup or a restore. */
 export const hasBackupLabel = (pod: Pod | PodTemplate): boolean =>
   Object.keys(backupLabel).every((key) => key in (pod.metadata?.labels ?? {}));

@@ -26,30 +26,32 @@ export const recordsComeFromRoutes = releaseRule(
       ),
     },
   },
-  (resource, { sources }, report) => { checkChartValues(resource, "external-dns", report, [
-    {
-      path: "sources",
-      expected: sources.join(", "),
-      isRight: (value) => {
-        const own = toStrings(value);
-        return own.length > 0 && own.every((source) => sources.includes(source));
+  (resource, { sources }, report) => {
+    checkChartValues(resource, "external-dns", report, [
+      {
+        path: "sources",
+        expected: sources.join(", "),
+        isRight: (value) => {
+          const own = toStrings(value);
+          return own.length > 0 && own.every((source) => sources.includes(source));
+        },
       },
-    },
-    {
-      path: "policy",
-      expected: "sync, upsert-only or create-only",
-      isRight: (value) => ["sync", "upsert-only", "create-only"].includes(String(value)),
-    },
-    { path: "registry", expected: "txt", isRight: (value) => value === "txt" },
-    {
-      path: "txtOwnerId",
-      expected: "a name",
-      isRight: (value) => typeof value === "string" && value !== "",
-    },
-    {
-      path: "domainFilters",
-      expected: "the zones",
-      isRight: (value) => toStrings(value).length > 0,
-    },
-  ]); },
+      {
+        path: "policy",
+        expected: "sync, upsert-only or create-only",
+        isRight: (value) => ["sync", "upsert-only", "create-only"].includes(String(value)),
+      },
+      { path: "registry", expected: "txt", isRight: (value) => value === "txt" },
+      {
+        path: "txtOwnerId",
+        expected: "a name",
+        isRight: (value) => typeof value === "string" && value !== "",
+      },
+      {
+        path: "domainFilters",
+        expected: "the zones",
+        isRight: (value) => toStrings(value).length > 0,
+      },
+    ]);
+  },
 );

@@ -12,14 +12,16 @@ export const ciliumTunnelsWithVxlan = releaseRule(
       "set `routingMode: tunnel`, `tunnelProtocol: vxlan` and `kubeProxyReplacement: true`, and remove `autoDirectNodeRoutes`.",
     thresholds: {},
   },
-  (resource, _settings, report) => { checkChartValues(resource, "cilium", report, [
-    { path: "routingMode", expected: "tunnel", isRight: (value) => value === "tunnel" },
-    { path: "tunnelProtocol", expected: "vxlan", isRight: (value) => value === "vxlan" },
-    { path: "autoDirectNodeRoutes", expected: "false", isRight: (value) => value !== true },
-    {
-      path: "kubeProxyReplacement",
-      expected: "true",
-      isRight: (value) => String(value) === "true",
-    },
-  ]); },
+  (resource, _settings, report) => {
+    checkChartValues(resource, "cilium", report, [
+      { path: "routingMode", expected: "tunnel", isRight: (value) => value === "tunnel" },
+      { path: "tunnelProtocol", expected: "vxlan", isRight: (value) => value === "vxlan" },
+      { path: "autoDirectNodeRoutes", expected: "false", isRight: (value) => value !== true },
+      {
+        path: "kubeProxyReplacement",
+        expected: "true",
+        isRight: (value) => String(value) === "true",
+      },
+    ]);
+  },
 );

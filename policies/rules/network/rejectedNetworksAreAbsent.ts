@@ -34,5 +34,7 @@ export const rejectedNetworksAreAbsent = releaseRule(
     remediationSteps: "see docs/reference/decisions.md for the alternative.",
     thresholds: {},
   },
-  (resource, _settings, report) => { checkRejected(resource, rejected, report); },
+  (resource, _settings, report) => {
+    checkRejected(resource, rejected, report);
+  },
 );

@@ -20,5 +20,7 @@ export const bitnamiIsAbsent = releaseRule(
       "use the official image of the software, and a `MariaDB` object for a database.",
     thresholds: {},
   },
-  (resource, _settings, report) => { checkRejected(resource, rejected, report); },
+  (resource, _settings, report) => {
+    checkRejected(resource, rejected, report);
+  },
 );

@@ -20,5 +20,7 @@ export const rejectedStorageIsAbsent = releaseRule(
     remediationSteps: "use the storage class hcloud-volumes, proxmox or local-path.",
     thresholds: {},
   },
-  (resource, _settings, report) => { checkRejected(resource, rejected, report); },
+  (resource, _settings, report) => {
+    checkRejected(resource, rejected, report);
+  },
 );

@@ -10,7 +10,8 @@ import { savedDirectoryMark } from "../../../../config/model/cluster/claimBackup
 import { type JsonObject, mergeJson, objectAt } from "../../../../config/base/json";
 import type { PersistentVolumeClaim, Pod } from "../../../../config/base/kubernetes/kinds/builtIn";
 import { sharedStorageClass } from "../../../../config/sections/sharedStorage";
-import { type JobStep, runStep } from "../../../stack/cluster/job";
+import { runStep } from "../../../stack/cluster/job";
+import type { JobStep } from "../../../stack/cluster/jobStep";
 import {
   eitherSkips,
   skipAnnotation,
@@ -170,7 +171,7 @@ export function claimHolder(jobs: ClaimJobs, written = jobs.found.name, below = 
             fix: anotherBackup(namespace),
             results: /^group \d{1,9}$/,
             givesUp: true,
-            verifies: true,
+            kind: "verification",
             sizeBytes: backup.sizeBytes,
           });
     const groups = lines.map((line) => Number(line.split(" ")[1]));
@@ -195,7 +196,9 @@ export function claimHolder(jobs: ClaimJobs, written = jobs.found.name, below = 
           );
         const step: JobStep = {
           ...target,
-          writes: { targets: [name], restoreId },
+          kind: "write",
+          targets: [name],
+          restoreId,
           variables: {
             ...(replaces ? replacing : variables),
             ...writeVariables(replaces, restoreId, isAfterLoss),
@@ -236,7 +239,7 @@ export function claimHolder(jobs: ClaimJobs, written = jobs.found.name, below = 
           script: verifyScript,
           fix: anotherBackup(namespace),
           givesUp: true,
-          verifies: true,
+          kind: "verification",
           sizeBytes,
         });
       return {

@@ -7,7 +7,8 @@ import {
 } from "../../../../components/backup/claims/podScripts";
 import { FixableError } from "../../../../config/base/fixableError";
 import { databaseLabel } from "../../../../config/model/cluster/claimBackups";
-import { runStep, type JobStep } from "../../../stack/cluster/job";
+import { runStep } from "../../../stack/cluster/job";
+import type { JobOptions } from "../../../stack/cluster/jobStep";
 import { isActive } from "../../../stack/cluster/objects";
 import { bucketFix } from "../../volumes/snapshots";
 import type { Backup, Holder, Log } from "../holder";
@@ -23,7 +24,7 @@ export function dumpHolder(jobs: ClaimJobs): Holder {
     backup: Backup,
     log: Log,
     skips = false,
-  ): Promise<Omit<JobStep, "title" | "fix">> {
+  ): Promise<Omit<JobOptions, "title" | "fix">> {
     const pods = await jobs.app(log).pods(`${databaseLabel}=${name}`);
     const instance = pods
       .filter(isActive)
@@ -74,7 +75,9 @@ export function dumpHolder(jobs: ClaimJobs): Holder {
         write: async (_replaces, restoreId) => {
           await runStep(jobs.app(log), {
             ...target,
-            writes: { targets: [`database/${name}`], restoreId },
+            kind: "write",
+            targets: [`database/${name}`],
+            restoreId,
             title: `restoring ${name}`,
             script: databaseRestoreScript,
             fix: "the database is unchanged. Its volume needs room for the old rows and the restored ones: raise its sizeGiB",

@@ -24,7 +24,8 @@ import {
 } from "../../../backups/loss/record";
 import { volumeHolder } from "../../../backups/volumes/volumes";
 import { LostFilesError } from "../../../backups/volumes/writeFiles";
-import { claimsOfCronJob, JobGoesOnError } from "../../../stack/cluster/job";
+import { claimsOfCronJob } from "../../../stack/cluster/cronJob";
+import { JobGoesOnError } from "../../../stack/cluster/job";
 import { nameOf, namespaceOf } from "../../../stack/cluster/objects";
 import { waitUntil } from "../../../stack/cluster/waits";
 import { createClaim, makeRoomFor } from "../../../backups/recovery/claims";

@@ -8,7 +8,7 @@ import type {
 } from "../../../../../config/base/kubernetes/kinds/builtIn";
 import { NotYet } from "../../../../base/wait";
 import type { Application } from "../../../../stack/cluster/application";
-import { claimsOfCronJob } from "../../../../stack/cluster/job";
+import { claimsOfCronJob } from "../../../../stack/cluster/cronJob";
 import { nameOf, phaseOf } from "../../../../stack/cluster/objects";
 import type { StackContext } from "../../../../stack/context";
 import { containerObstacle, containersIn } from "../../containers";

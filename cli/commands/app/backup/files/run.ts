@@ -12,7 +12,7 @@ import { withTemporaryFolder } from "../../../../../config/base/temporaryFolder"
 import { plural, sizeText } from "../../../../base/terminal/amounts";
 import { withoutControls } from "../../../../base/terminal/printable";
 import { Application } from "../../../../stack/cluster/application";
-import { claimsOfCronJob } from "../../../../stack/cluster/job";
+import { claimsOfCronJob } from "../../../../stack/cluster/cronJob";
 import type { Invocation } from "../../../../stack/command";
 import { extended } from "../../../../stack/context";
 import type { Chunks } from "../../copy/streams";
