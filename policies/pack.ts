@@ -12,15 +12,13 @@ import { parseSection } from "../config/file/stackText";
 import { setCurrentStack } from "./engine/currentStack";
 import { setEnabledFeatures } from "./engine/enabledFeatures";
 import { withoutDefaults } from "./engine/programShape";
-import { readPropertiesOnce } from "./engine/readOnce";
-import { letRepairsGoOn } from "./engine/repairs";
-import { watchRuleLevels } from "./engine/ruleLevels";
 import {
-  declaredFeatures,
-  initialSettings,
+  letRepairsGoOn,
   onStackConfiguration,
-  patchedFieldsIn,
-} from "./engine/stackConfiguration";
+  readPropertiesOnce,
+  watchRuleLevels,
+} from "./engine/sdkHooks";
+import { declaredFeatures, initialSettings, patchedFieldsIn } from "./engine/stackConfiguration";
 import { suppressUnknownWarnings } from "./engine/suppressUnknownWarnings";
 import { rulesWith } from "./rules";
 import type { ParsedStackFile } from "../config/file/parsedStackFile";

@@ -4,7 +4,7 @@ import { secretSignature, signatureKey, unknownValue } from "../../config/base/p
 import { isRecord, withoutNulls } from "../../config/base/values";
 import { named } from "./namedResource";
 import { programInputs } from "./program";
-import { markedProperties, noteMarks } from "./readOnce";
+import { markedProperties, noteMarks } from "./secretMarks";
 import { throwingOnUnknown } from "./unknown";
 
 /** Inputs as plain data: with nulls, the marks of secrets, and `unknownValue` for each unknown value. */

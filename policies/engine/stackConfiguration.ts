@@ -1,6 +1,4 @@
-import * as pulumi from "@pulumi/pulumi";
 import type { Policies, PolicyPackConfig } from "@pulumi/policy";
-import { AnalyzerService } from "@pulumi/pulumi/proto/analyzer_grpc_pb";
 import { withFeatureKeys } from "../../config/model/apps/featureKeys";
 import { appsIn } from "../../config/model/apps/resolved";
 import { cleanForm } from "../../config/sections/values/cleanForm";
@@ -22,7 +20,7 @@ import { noteUnknownRules } from "./unknownSettings";
 import { elementReaders, valueAt } from "../../config/base/values";
 
 /** The engine's configuration by whole key, each section as JSON text. */
-type Config = Readonly<Record<string, string>>;
+export type Config = Readonly<Record<string, string>>;
 type RuleSettings = Record<string, unknown>;
 type Section = Readonly<Record<string, unknown>>;
 
@@ -173,37 +171,4 @@ export function initialSettings(
     if (typeof own === "object") initial[name] = { enforcementLevel, ...own };
   }
   return initial;
-}
-
-interface Run {
-  readonly organization: string;
-  readonly isUpdate: boolean;
-}
-
-/**
- * Calls `apply` with the configuration of the stack. Pulumi's own language host gives it to the process.
- * Otherwise the engine sends it before it asks for the rules, and `apply` is called again.
- *
- * The rules need their settings, so it is on with every SDK. It only reads a request of the engine's protocol.
- */
-export function onStackConfiguration(
-  apply: (config: Config, stack: string, run: Run) => void,
-): void {
-  // `pulumi policy analyze` tells neither, and is no update.
-  const dryRun = process.env["PULUMI_NODEJS_DRY_RUN"];
-  const organization = process.env["PULUMI_NODEJS_ORGANIZATION"] ?? "";
-  apply(pulumi.runtime.allConfig(), pulumi.getStack(), {
-    organization,
-    isUpdate: dryRun === "false",
-  });
-  const method = AnalyzerService.configureStack;
-  const deserialize = method.requestDeserialize;
-  method.requestDeserialize = (bytes) => {
-    const request = deserialize(bytes);
-    apply(Object.fromEntries(request.getConfigMap().toArray()), request.getStack(), {
-      organization: request.getOrganization(),
-      isUpdate: dryRun !== "true" && !request.getDryRun(),
-    });
-    return request;
-  };
 }

@@ -2,7 +2,7 @@ import { secretSignature, signatureKey } from "../../config/base/pulumi/engineVa
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { setCurrentStack } from "../../policies/engine/currentStack";
 import { programInputs } from "../../policies/engine/program";
-import { markedProperties } from "../../policies/engine/readOnce";
+import { markedProperties } from "../../policies/engine/secretMarks";
 import { rules } from "../../policies/rules";
 import { criticalServicesStayOnVps } from "../../policies/rules/placement/criticalServicesStayOnVps";
 import { credentialsAreNotLiterals } from "../../policies/rules/secrets/credentialsAreNotLiterals";

@@ -1,6 +1,6 @@
 import { eachObject } from "../../read/kubernetesObjects";
 import { eachLiteral, holdsCredential, isCredentialName } from "../../read/literalCredentials";
-import { isSecretAt } from "../../engine/readOnce";
+import { isSecretAt } from "../../engine/secretMarks";
 import { releaseOf } from "../../read/releases";
 import { releaseRule } from "../../engine/releaseRule";
 import { checkEach, collectUnknowns } from "../../engine/unknown";
