@@ -10,7 +10,7 @@ interface Example {
 
 export interface RuleTable {
   readonly accepts: readonly Example[];
-  /** Expected messages without their fix. */
+  /** Planted violations, at least one, with the expected messages without their fix. */
   readonly reports: readonly (Example & { readonly findings: readonly string[] })[];
   /** Resources with unknown values: number of statements, and messages about known values. */
   readonly leavesUnchecked: readonly (Example & {
@@ -34,6 +34,10 @@ export function describeRule(rule: (typeof rules)[number], table: RuleTable): vo
       const verdict = await violationsOf(rule, resources, config);
 
       expect(verdict).toEqual({ violations: [], urns: [], unchecked: [] });
+    });
+
+    it("has a planted violation", () => {
+      expect(reports.flatMap(({ findings }) => findings)).not.toEqual([]);
     });
 
     it.each(reports)("reports $of", async ({ resources, config, findings }) => {

@@ -1,4 +1,4 @@
-import { globSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { isExempt } from "../../policies/engine/exemptions";
 import * as registry from "../../policies/rules";
@@ -7,6 +7,7 @@ import { uncheckedValuesAreListed } from "../../policies/rules/pack/uncheckedVal
 import { collectUnknowns } from "../../policies/engine/unknown";
 import { resourceRule, stackRule } from "../../policies/engine/rule";
 import { unknown, violationsOf } from "../support/violationsOf";
+import { mutations } from "./mutation/mutations";
 import { node } from "./subjects";
 
 const { rules } = registry;
@@ -34,6 +35,16 @@ describe("the pack's rules", () => {
       >;
       expect(Object.entries(module)).toEqual([[file, rule]]);
     }
+  });
+
+  it("each have a planted violation, in `describeRule` or in the production program", () => {
+    const tests = globSync(join(__dirname, "rules", "*.test.ts"))
+      .map((file) => readFileSync(file, "utf8"))
+      .join("\n");
+    const isProved = (name: string): boolean =>
+      tests.includes(`\ndescribeRule(${fileOf(name)},`) || name in mutations;
+
+    expect(rules.map(({ name }) => name).filter((name) => !isProved(name))).toEqual([]);
   });
 
   it("have unique names", () => {
