@@ -43,25 +43,28 @@ export interface PlanOptions {
   readonly target?: Settings;
   /** The names of `--skip`. Their backups need not be readable. */
   readonly skipped?: readonly string[];
+  /** False for a command without `--skip`, whose errors must not offer it. */
+  readonly offersSkip?: boolean;
   /** The applications of the state, if it is known to have all. */
   readonly deployedApps?: readonly string[] | undefined;
   /** Of the state, which has the former places of the shares. */
   readonly resources?: readonly Resource[];
 }
 
-const skipText = (name: string): string =>
-  `. To start ${name} without its data, add --skip ${name}`;
+const unusableText = (name: string, error: unknown, offersSkip: boolean): string =>
+  messageOf(error) + (offersSkip ? `. To start ${name} without its data, add --skip ${name}` : "");
 
 /** @throws Error with the problem of each namespace whose backups cannot be used */
 async function planNamespaces(
   names: readonly string[],
   facts: Facts,
   skipped: readonly string[],
+  offersSkip: boolean,
 ): Promise<readonly NamespacePlan[]> {
   const problems: string[] = [];
   const plans = names.map((name) =>
     planNamespace(name, facts).catch(async (error: unknown) => {
-      if (!skipped.includes(name)) problems.push(messageOf(error) + skipText(name));
+      if (!skipped.includes(name)) problems.push(unusableText(name, error, offersSkip));
       const repositories = { names: [], snapshots: () => Promise.resolve([]) };
       const { waiting, shared } = await planNamespace(name, { ...facts, repositories });
       const empty = { name, parts: [], stores: [], isMatched: false, jobs: [] };
@@ -84,7 +87,13 @@ const ownersIn = (settings: Settings): readonly string[] => [
 export async function planRecovery(
   context: BucketContext,
   loss: Loss,
-  { target = context.settings, skipped = [], deployedApps, resources = [] }: PlanOptions = {},
+  {
+    target = context.settings,
+    skipped = [],
+    offersSkip = true,
+    deployedApps,
+    resources = [],
+  }: PlanOptions = {},
 ): Promise<Recovery> {
   const { settings } = context;
   const { isNewCluster, at, storage, volumes } = loss;
@@ -100,7 +109,7 @@ export async function planRecovery(
         const backups = await store.list(context, { baseUntil: at }).catch((error: unknown) => {
           context.interruption.throwIfAborted();
           if (skipped.includes(name)) return [];
-          throw new Error(messageOf(error) + skipText(name), { cause: error });
+          throw new Error(unusableText(name, error, offersSkip), { cause: error });
         });
         return { ...store, backup: isContinuous ? backups[0] : lastUntil(backups, at) };
       }),
@@ -118,7 +127,7 @@ export async function planRecovery(
     ...repositories.names.filter((name) => name === sharesNamespace),
   ]);
   const kept = [...names].filter((name) => !dropped.includes(name));
-  const plans = await planNamespaces(kept, facts, skipped).finally(() => {
+  const plans = await planNamespaces(kept, facts, skipped, offersSkip).finally(() => {
     context.interruption.throwIfAborted();
   });
   const unknown = repositories.names

@@ -28,10 +28,10 @@ const sizes: Readonly<Record<string, ServerType | undefined>> = serverTypes;
 const tokenLength = 64;
 
 const tokenSource =
-  "In your project at https://console.hetzner.cloud, open Security, API tokens, and generate a token with Read & Write";
+  "your project at https://console.hetzner.cloud, open Security, API tokens, and generate a token with Read & Write";
 
 async function checkedToken(hetzner: Hetzner, token: string): Promise<string> {
-  const fix = tokenSource.replace("In", "in");
+  const fix = `in ${tokenSource}`;
   if (token.length !== tokenLength || !/^[\w-]+$/.test(token)) {
     const got = token.length === tokenLength ? "other characters" : `${token.length} characters`;
     throw new InvalidAnswer(
@@ -136,7 +136,7 @@ export async function askVpsSite(
   const { dialog, env, interruption } = interview.setting;
   const check = (token: string): Promise<string> => checkedToken(hetzner, token);
   const hcloudToken = await interview.secret("hcloudTokenFile", check, () => {
-    dialog.say(`${tokenSource}.`);
+    dialog.say(`In ${tokenSource}.`);
   });
   const hcloudCsiToken = interview.has("hcloudCsiTokenFile")
     ? await interview.secret("hcloudCsiTokenFile", check)

@@ -40,7 +40,7 @@ export async function planTotalLoss(
   let plan = await planRecovery(
     context,
     { isNewCluster: true, storage, lostClaims, volumes: [] },
-    { skipped },
+    { skipped, offersSkip: false },
   );
   for (const saved of plan.savedExports ?? [])
     if (!saved.part.moved) plan = withLostExport(plan, saved);

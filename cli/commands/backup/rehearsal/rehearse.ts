@@ -43,9 +43,7 @@ async function tryPlan(context: StackContext, names: readonly string[]): Promise
     .phase("planning a restore", () => planTotalLoss(keyed, resources, names))
     .then(
       (plan) => ({ plan, keyed }),
-      (error: unknown) => ({
-        failure: messageOf(error).replaceAll(/\. To start .*--skip \S+/g, ""),
-      }),
+      (error: unknown) => ({ failure: messageOf(error) }),
     );
 }
 
