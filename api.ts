@@ -1,15 +1,17 @@
 // @lazyImports
-import { createProgram, type StackOutputs } from "./components/program";
-import { features } from "./features";
+import { providePlatform } from "./components/run/platform";
+import { clusterPlatform } from "./platform/clusterPlatform";
 
 /* What `import … from "hybrid"` gives. The policy pack is `hybrid/policies`: docs/pulumi/custom-code.md. */
 
-/** The whole program: creates everything that the stack file describes, and the resources of `custom/index.ts`. */
-export const hybridStack = (): StackOutputs => createProgram(features);
+// The settings and the state of a HybridCluster can have applications. Only then does it load the platform.
+providePlatform(() => clusterPlatform);
 
-export type { StackOutputs };
+export { hybridStack } from "./program";
+export type { StackOutputs } from "./components/stack/outputs";
 export { App, type AppArgs } from "./components/app";
-export type { ClusterSecrets, HybridClusterInputs } from "./components/cluster/defaults";
+export type { HybridClusterInputs } from "./components/cluster/defaults";
+export type { ClusterSecrets } from "./components/cluster/secrets";
 export type { CustomContext } from "./components/stack/custom";
 export { EtcdSnapshots } from "./components/services/etcdSnapshots";
 export { GaleraDns } from "./components/galeraDns";

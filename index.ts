@@ -1,4 +1,5 @@
 import { hybridStack } from "./api";
 
-// The stack file describes the cluster. Your own resources belong in custom/index.ts (docs/pulumi/custom-code.md).
+// program.ts composes the five components from the stack file: HybridCluster with its TalosNodes, GaleraDns, Vault and
+// GpuInference. Your own resources belong in custom/index.ts (docs/pulumi/custom-code.md).
 export = hybridStack();

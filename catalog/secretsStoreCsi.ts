@@ -58,3 +58,6 @@ export const secretsStoreCsi = {
     },
   ],
 } as const satisfies InstalledChart;
+
+/** The name by which a volume selects the driver. */
+export const secretsStoreDriver = "secrets-store.csi.k8s.io";

@@ -15,7 +15,7 @@ import type { Settings } from "../config/sections/settings";
 import { valueAt } from "../config/base/values";
 import { placementOf } from "../config/model/nodes/placement";
 import { scalesToZero } from "../config/model/apps/scaleToZero";
-import { appAllowances } from "../config/model/storage/allowances";
+import { appAllowances } from "../config/model/apps/allowances";
 import { appVolumesLabel } from "../config/model/storage/allowanceAdmission";
 import { appConfiguration } from "./apps/configuration";
 import { allDeclared, declarationsOf } from "./routing/declarations";

@@ -11,10 +11,18 @@ import { networkPolicies } from "./dns/networkPolicies";
 import { createZones } from "./dns/zones";
 import { planZones } from "../config/model/dns/plan";
 import { placementOf } from "../config/model/nodes/placement";
-import { backupKeysOf, type InCluster, joinCluster, requireSetting } from "./services/inCluster";
+import {
+  backupKeysOf,
+  clusterOf,
+  dependenciesOf,
+  type InCluster,
+  joinCluster,
+  requireSetting,
+} from "./services/inCluster";
 import { installChart } from "./helm/charts";
 import type { HybridCluster, NodeSummary } from "./hybridCluster";
 import { openDigest } from "./workloads/configHash";
+import { orRefuse } from "../config/problems/refusal";
 
 /** Authoritative DNS for the owner's zones. It answers as long as one name server runs. */
 export class GaleraDns extends pulumi.ComponentResource {
@@ -29,14 +37,15 @@ export class GaleraDns extends pulumi.ComponentResource {
    * @param name the prefix of the names of its resources
    * @param args a cluster with `dns.zones`
    */
-  public constructor(name: string, args: InCluster, options?: pulumi.ComponentResourceOptions) {
-    const component = { type: "GaleraDns", name, read: requireZonesAndKeys };
-    const { needs: backupKeys, dependsOn, opts } = joinCluster(component, args, options);
-    const { settings, auth: credentials, nodes } = args.cluster;
+  public constructor(name: string, args: InCluster, opts?: pulumi.ComponentResourceOptions) {
+    const cluster = clusterOf("GaleraDns", args);
+    const joined = joinCluster({ type: "GaleraDns", name }, cluster, opts);
+    super("hybrid:dns:GaleraDns", name, { zoneNames: zoneNamesOf(cluster) }, joined);
+    const backupKeys = orRefuse(() => requireZonesAndKeys(cluster));
+    const dependsOn = dependenciesOf(args);
+    const { settings, auth: credentials, nodes } = cluster;
     const { dns } = settings;
     const plans = planZones(dns);
-    const zoneNames = plans.map((plan) => plan.name);
-    super("hybrid:dns:GaleraDns", name, { zoneNames }, opts);
     const addressOf = (node: string): pulumi.Output<string> => nodeAddress(nodes, node, this);
 
     // The database, and the name servers that answer from it.
@@ -71,11 +80,11 @@ export class GaleraDns extends pulumi.ComponentResource {
     installChart(
       `${name}-external-dns`,
       charts.externalDns,
-      externalDnsValues(dns.externalDns, zoneNames, apiKeyHash, placement),
+      externalDnsValues(dns.externalDns, zoneNamesOf(cluster), apiKeyHash, placement),
       // ExternalDNS cannot create zones, only records.
       { parent: this, dependsOn: [...api, ...zones] },
     );
-    createChallengeSolver(name, args.cluster, dependsOn, this);
+    createChallengeSolver(name, cluster, dependsOn, this);
 
     const signedZones = plans.filter(({ dnssec }) => dnssec).map((plan) => plan.name);
     this.nameServers = Object.fromEntries(
@@ -90,6 +99,9 @@ export class GaleraDns extends pulumi.ComponentResource {
     });
   }
 }
+
+const zoneNamesOf = ({ settings }: HybridCluster): readonly string[] =>
+  planZones(settings.dns).map((plan) => plan.name);
 
 /** @returns the keys of the bucket, if backups are configured */
 function requireZonesAndKeys(cluster: HybridCluster): BackupKeys | undefined {

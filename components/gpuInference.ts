@@ -4,9 +4,14 @@ import * as pulumi from "@pulumi/pulumi";
 import { type CoreLogin, coreLoginOf } from "../config/model/features/coreLogin";
 import { ciliumPolicy } from "../config/base/kubernetes/ciliumPolicy";
 import type { Settings } from "../config/sections/settings";
-import type { HybridCluster } from "./hybridCluster";
 import { requireArguments } from "./run/arguments";
-import { type InCluster, joinCluster, requireSetting } from "./services/inCluster";
+import {
+  clusterOf,
+  dependenciesOf,
+  type InCluster,
+  joinCluster,
+  requireSetting,
+} from "./services/inCluster";
 import { createClientSecrets, createLoginSecret } from "./inference/clientSecrets";
 import { createGpuStack } from "./inference/gpuStack";
 import { deploymentSpec, pullSpec } from "./inference/modelServer";
@@ -29,6 +34,7 @@ import type { Vault } from "./vault";
 import { ownNameRules } from "../config/base/kubernetes/networkRules";
 import { hasGpu } from "../config/model/nodes/labels";
 import { proxmoxStorageClass } from "../config/model/storage/volumeClasses";
+import { orRefuse } from "../config/problems/refusal";
 
 /** The arguments for a cluster with `inference.hostname`. */
 export interface InferenceInCluster extends InCluster {
@@ -50,17 +56,22 @@ export class GpuInference extends pulumi.ComponentResource {
   public constructor(
     name: string,
     args: InferenceInCluster,
-    options?: pulumi.ComponentResourceOptions,
+    opts?: pulumi.ComponentResourceOptions,
   ) {
-    const read = (cluster: HybridCluster): string => checkedHostname(cluster.settings, args);
-    const component = { type: "GpuInference", name, read };
-    const { needs: hostname, dependsOn, opts } = joinCluster(component, args, options);
-    const { settings } = args.cluster;
+    const cluster = clusterOf("GpuInference", args);
+    const joined = joinCluster({ type: "GpuInference", name }, cluster, opts);
+    super(
+      "hybrid:inference:GpuInference",
+      name,
+      { hostname: cluster.settings.inference.hostname },
+      joined,
+    );
+    const { settings } = cluster;
     const { inference } = settings;
-    super("hybrid:inference:GpuInference", name, { hostname }, opts);
+    const hostname = orRefuse(() => checkedHostname(settings, args));
     requireGpuNode(settings, this);
     const after = (...resources: pulumi.Resource[]) => ({ parent: this, dependsOn: resources });
-    const afterVault = after(...dependsOn, ...args.vault.ready);
+    const afterVault = after(...dependenciesOf(args), ...args.vault.ready);
 
     const gpuStack = createGpuStack(name, inference.gpuStack, afterVault);
     const namespace = new k8s.core.v1.Namespace(

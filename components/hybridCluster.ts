@@ -2,31 +2,23 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { resourceType } from "../config/base/pulumi/resourceTypes";
 import { unjoinedNodes } from "../config/base/pulumi/restoreRun";
-import { eachPort } from "../config/model/apps/ports";
 import { hasVendor } from "../config/model/nodes/topology";
 import { orRefuse } from "../config/problems/refusal";
 import type { Role, Settings, Site } from "../config/sections/settings";
-import { isValidated } from "../config/settingsInCode";
-import { namespace } from "../config/file/stackKeys";
 import { HetznerAllowances } from "./platform/hetznerAllowances";
 import { clusterAccess } from "./members/access";
 import {
-  type ClusterSecrets,
   completeCluster,
   type CompletedCluster,
   type HybridClusterInputs,
-  secretsFrom,
 } from "./cluster/defaults";
+import { type ClusterSecrets, secretsFrom } from "./cluster/secrets";
 import { clusterMembers, type MembersWithWorkers } from "./members/members";
 import { planZones } from "../config/model/dns/plan";
 import { clusterMtu, type MtuChain } from "../config/model/network/mtuChain";
 import { placementOf } from "../config/model/nodes/placement";
-import { guardDeletions } from "./deletions/guard";
 import { ClusterProvider } from "./kubernetes/clusterProvider";
 import { transformKubernetesResources } from "./kubernetes/transformations";
-import { requireCheckpoints } from "./run/checkpoints";
-import { requireMigratedState } from "./run/migration";
-import { warnOfOldEngine } from "./run/oldEngine";
 import type { PersistentAuth } from "./cluster/persistentAuth";
 import { CertManager } from "./platform/certManager";
 import { featureCiliumValues } from "./platform/ciliumValues";
@@ -34,12 +26,12 @@ import { ClusterNetwork } from "./platform/clusterNetwork";
 import { ClusterStorage } from "./platform/clusterStorage";
 import { gvisorRuntime } from "./platform/gvisorRuntime";
 import { sharedGateway } from "./platform/sharedGateway";
-import { publishedPorts } from "./gateway/publishedPorts";
 import { reportPendingSchematics } from "./talos/pendingSchematics";
 import type { ClusterNode } from "./talosNode";
+import { policyInputs } from "./cluster/policyInputs";
 
-// A component inherits only the transformations that exist at its creation. One of the owner's components may
-// contain the cluster.
+// A component inherits only the transformations that exist at its creation. The constructor is too late for a
+// component of the owner that contains the cluster.
 transformKubernetesResources();
 
 /** A node in the stack output `nodes`. */
@@ -82,10 +74,14 @@ export class HybridCluster extends pulumi.ComponentResource {
     inputs: HybridClusterInputs,
     options?: pulumi.ComponentResourceOptions,
   ) {
-    prepareRun();
     const args = orRefuse(() => completeCluster(name, inputs, options));
-    const { settings, auth, upgrade, opts } = args;
-    super(resourceType.hybridCluster, name, policyInputs(settings, inputs.settings), opts);
+    super(
+      resourceType.hybridCluster,
+      name,
+      policyInputs(args.settings, inputs.settings),
+      args.opts,
+    );
+    const { settings, auth, upgrade } = args;
     this.#args = args;
     this.#secrets = inputs.secrets ?? {};
 
@@ -158,36 +154,6 @@ export class HybridCluster extends pulumi.ComponentResource {
   public get workerArgs(): MembersWithWorkers["workerArgs"] {
     return this.#members.workerArgs;
   }
-}
-
-/** Checks the engine, and starts what all clusters of a run share. */
-function prepareRun(): void {
-  orRefuse(requireCheckpoints);
-  // An inline program of the Automation API imports this file before its stack exists.
-  transformKubernetesResources();
-  guardDeletions();
-  orRefuse(requireMigratedState);
-  warnOfOldEngine();
-}
-
-/** The inputs of the component. The policy pack reads them, and compares the firewall with `adminCidrs`. */
-function policyInputs(settings: Settings, written: HybridClusterInputs["settings"]): pulumi.Inputs {
-  const inputs = { cluster: settings.cluster, adminCidrs: settings.network.adminCidrs };
-  const isInStackFile =
-    isValidated(written) && new pulumi.Config(namespace).get("nodes") !== undefined;
-  return isInStackFile ? inputs : { ...inputs, shape: shapeOf(settings) };
-}
-
-/** The sections from which the policy pack takes the settings of its rules, if no stack file has them. */
-function shapeOf(settings: Settings): object {
-  const { nodes, network, gateway, vault, certificates } = settings;
-  return {
-    nodes,
-    network: { ...network, publishedPorts: publishedPorts(settings).flatMap(eachPort) },
-    gateway,
-    vault: { refresh: vault.refresh },
-    certificates: { acme: { directory: certificates.acme?.directory } },
-  };
 }
 
 function summaryOf({ hostname, site, role, address }: ClusterNode): NodeSummary {

@@ -14,12 +14,19 @@ import { reloaderValues } from "./secrets/chartValues";
 import { createCsi } from "./secrets/csi";
 import { createSealedSecrets } from "./secrets/sealedSecrets";
 import { createSecretStores } from "./secrets/stores";
-import { backupKeysOf, type InCluster, joinCluster } from "./services/inCluster";
+import {
+  backupKeysOf,
+  clusterOf,
+  dependenciesOf,
+  type InCluster,
+  joinCluster,
+} from "./services/inCluster";
 import { externalVaultOf, serviceAccountPublicKey, setupScript } from "./vault/external";
 import { flavors } from "./vault/flavors";
 import { vaultNamespace } from "./vault/names";
 import { createServers } from "./vault/servers";
 import { snapshotSummary } from "./vault/snapshots";
+import { orRefuse } from "../config/problems/refusal";
 
 interface VaultSecrets {
   /** Those that the configured seal, storage and OIDC login require. */
@@ -38,18 +45,20 @@ export class Vault extends pulumi.ComponentResource {
   public readonly setup: pulumi.Output<string> | undefined;
 
   /** @param name the prefix of the names of its resources */
-  public constructor(name: string, args: InCluster, options?: pulumi.ComponentResourceOptions) {
-    const component = { type: "Vault", name, read: secretsOf };
-    const { needs, dependsOn, opts } = joinCluster(component, args, options);
-    const { settings, auth } = args.cluster;
+  public constructor(name: string, args: InCluster, opts?: pulumi.ComponentResourceOptions) {
+    const cluster = clusterOf("Vault", args);
+    const joined = joinCluster({ type: "Vault", name }, cluster, opts);
+    super(resourceType.vault, name, componentInputs(cluster.settings), joined);
+    const secrets = orRefuse(() => secretsOf(cluster));
+    const dependsOn = dependenciesOf(args);
+    const { settings, auth } = cluster;
     const { unseal, csi } = settings.vault;
     const flavor = flavors[settings.vault.flavor];
     const external = externalVaultOf(settings);
-    super(resourceType.vault, name, componentInputs(settings), opts);
 
     // Also with an external OpenBao: the namespace keeps the volumes of former servers.
     const namespace = createNamespace(name, settings, { parent: this, dependsOn: [...dependsOn] });
-    const serverArgs = { settings, auth, ...needs, namespace, dependsOn };
+    const serverArgs = { settings, auth, ...secrets, namespace, dependsOn };
     const initialization = external ? undefined : createServers(name, serverArgs, this);
 
     // The ways of a secret into a pod: External Secrets, and the CSI driver.

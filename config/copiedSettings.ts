@@ -1,9 +1,7 @@
-import { checks } from "./checks";
 import { judgeFindings } from "./checks/common/judgeFindings";
 import { judgingOfRun } from "./judgingOfRun";
 import { formatProblem } from "./problems/configError";
 import type { Finding } from "./problems/finding";
-import { featureListOf } from "./model/apps/inCode";
 import { fixInCode } from "./problems/printedFix";
 import { textFix } from "./problems/fix";
 import { isError, parsePath } from "./problems/problem";
@@ -14,6 +12,8 @@ import { coreSections } from "./validate";
 import { textOrEmpty, valueAt, valueAtPath } from "./base/values";
 import { ofRun } from "./base/pulumi/run";
 import { warn } from "./problems/wording";
+import type { Platform } from "./platform";
+import { checksWith } from "./checks";
 
 /** The sections as an owner could write them, each as JSON. `helmValues` can have Outputs. */
 const sectionsOf = (settings: object): ReadonlyMap<string, string | undefined> =>
@@ -44,7 +44,7 @@ function findingOfCopy(settings: Settings, path: string): Finding {
 }
 
 /** The problems of a changed copy of validated settings. Each is a finding, so this prints it as a warning in a repair. */
-export function copyProblems(settings: Settings): readonly Problem[] {
+export function copyProblems(settings: Settings, platform: Platform): readonly Problem[] {
   const given = [...sectionsOf(settings)];
   const [nearest] = originals()
     .map((sections) => ({
@@ -58,7 +58,7 @@ export function copyProblems(settings: Settings): readonly Problem[] {
   const written = given.flatMap(([key, json]) =>
     json === undefined ? [] : [[key, JSON.parse(json) as unknown]],
   );
-  const ofSchema = schemaProblems(Object.fromEntries(written), featureListOf(settings));
+  const ofSchema = schemaProblems(Object.fromEntries(written), platform);
   const isChanged = (section: string): boolean =>
     given.some(([key, json]) => key === section && nearest?.sections.get(key) !== json);
   const refused = (problems: readonly Problem[]): readonly Problem[] => {
@@ -75,5 +75,7 @@ export function copyProblems(settings: Settings): readonly Problem[] {
     return found.filter(isError);
   };
   const errors = refused(ofSchema);
-  return errors.length > 0 ? errors : refused(checks.flatMap((check) => check(settings)));
+  return errors.length > 0
+    ? errors
+    : refused(checksWith(platform).flatMap((check) => check(settings)));
 }

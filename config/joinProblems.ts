@@ -1,7 +1,6 @@
 import { formatProblem, removedEntry } from "./problems/configError";
-import type { ParsedStackFile } from "./file/parsedStackFile";
 import { isError, type Problem } from "./problems/problem";
-import { withRenamedKeys } from "./renamedKeys";
+import type { StackDocument } from "./file/parsedStackFile";
 
 /** Whether the fix of another problem solves this one, so that a second fix would do harm. */
 function followsFrom({ path, cause }: Problem, other: Problem): boolean {
@@ -19,21 +18,19 @@ function followsFrom({ path, cause }: Problem, other: Problem): boolean {
  * Joins the problems of a stack file's text with those of its settings.
  *
  * @param warn receives each problem that does not stop a command
+ * @param withHidden adds the errors that misspelt keys hide
  * @returns all other problems
  */
 export function joinProblems(
   problems: readonly Problem[],
-  {
-    stack,
-    file,
-  }: { readonly stack: string | undefined; readonly file: ParsedStackFile | undefined },
+  { stack, file }: { readonly stack: string | undefined; readonly file: StackDocument | undefined },
   warn: (message: string, problem: Problem) => void,
+  withHidden: (errors: readonly Problem[]) => readonly Problem[] = (errors) => errors,
 ): readonly Problem[] {
   const all = [...(file?.problems ?? []), ...problems];
   for (const problem of all)
     if (problem.isWarning) warn(formatProblem(problem, stack, file), problem);
-  const visible = all.filter(isError);
-  const errors = file === undefined ? visible : withRenamedKeys(visible, stack, file);
+  const errors = withHidden(all.filter(isError));
   // A second fix for a removed entry would change the entry after it.
   const removals = new Map(errors.toReversed().map((problem) => [removedEntry(problem), problem]));
   const isRemoved = (problem: Problem): boolean =>

@@ -4,8 +4,7 @@ import { goesOnAfterFindings } from "./base/pulumi/repairRun";
 import { isSimulated } from "./base/pulumi/simulatedRun";
 import { exportedResources } from "./base/pulumi/stackState";
 import type { Judging } from "./checks/common/judgeFindings";
-import { namespace } from "./file/stackKeys";
-import { parseSection } from "./file/stackText";
+import { namespace, parseSection } from "./file/configKeys";
 import { exemptionsIn } from "./sections/policy";
 
 /** The empty state of an offline preview says nothing about the real stack. */

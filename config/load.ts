@@ -10,7 +10,6 @@ import type { PartialSettings } from "./checks/common/check";
 import { dnsTokenProblems } from "./checks/dns/provider";
 import { judgingOfRun } from "./judgingOfRun";
 import { ConfigError } from "./problems/configError";
-import { joinProblems } from "./joinProblems";
 import { encryptionWarnings, hideEncrypted, noteOtherSecrets } from "./file/encryptedSettings";
 import { withDeployedDatabases } from "../migrations/state/databases";
 import { deployedVersions, withDeployedVersions } from "./deployed/state/versions";
@@ -40,18 +39,16 @@ import {
 import { neededCoreSecrets, requiredSecrets } from "./model/cluster/neededSecrets";
 import { setSecretFix } from "./problems/secretFixes";
 import { readStackFileAt } from "./file/stackFile";
-import { shortKey, namespace } from "./file/stackKeys";
+import { namespace, parseSection, shortKey } from "./file/configKeys";
 import { exportedResources } from "./base/pulumi/stackState";
-import { parseSection } from "./file/stackText";
-import type { ParsedStackFile } from "./file/parsedStackFile";
+import type { ParsedStackFile } from "../platform/stackFile/parsedStackFile";
 import { type HeldVersions, parseHeldVersions } from "./deployed/state/upgradeRun";
-import { coreSections, validate } from "./validate";
+import { coreSections } from "./validate";
+import { platformWith, validate } from "../platform/settings/validate";
 import { validParts } from "./sections/values/validParts";
 import { rememberValid } from "./copiedSettings";
 import { secretsOfRun } from "./secretsOfRun";
-
-// An owner's program can test a `ConfigError` with `instanceof pulumi.RunError`.
-Object.setPrototypeOf(RunError.prototype, pulumi.RunError.prototype);
+import { joinFileProblems } from "./renamedKeys";
 
 /** The secrets of the stack file. The type rejects plain strings. Reading a token that is not set throws. */
 export type Secrets = Readonly<Record<SecretKey, pulumi.Output<string>>> & {
@@ -69,7 +66,7 @@ export type Secrets = Readonly<Record<SecretKey, pulumi.Output<string>>> & {
 
 type TokenKey = Exclude<SecretKey, `sealing${string}`>;
 
-interface LoadedConfig {
+export interface LoadedConfig {
   readonly settings: Settings;
   readonly secrets: Secrets;
   /** Set in the runs of `hybrid upgrade`. */
@@ -90,7 +87,7 @@ function unknownKeys(features?: Features): Problem[] {
   return (
     keys
       .filter((key) => !stackSchemaOf(features).ownKeys.includes(key))
-      .map((key) => unknownOwnKey(key, keys, features))
+      .map((key) => unknownOwnKey(key, keys, platformWith(features)))
       // The section and the secrets of a feature that is not loaded have one fix.
       .filter(({ fix }, index, all) => all.findIndex((other) => other.fix === fix) === index)
   );
@@ -134,13 +131,15 @@ function withTokens(others: Omit<Secrets, TokenKey>, config: pulumi.Config): Sec
  * Loads and validates the configuration of the current stack.
  *
  * @param onRejected reports more problems of the valid settings, after the error
- * @param features default: only the sections of the core are valid
+ * @param features default: the sections of features are invalid
  * @throws ConfigError with all problems of settings and secrets
  */
 export function loadConfig(
   onRejected?: (valid: PartialSettings) => unknown,
   features?: Features,
 ): LoadedConfig {
+  // An owner's program can test a `ConfigError` with `instanceof pulumi.RunError`.
+  Object.setPrototypeOf(RunError.prototype, pulumi.RunError.prototype);
   try {
     return readConfig(onRejected, features);
   } catch (error) {
@@ -209,7 +208,7 @@ function readConfig(
     ...dnsTokenProblems(valid, config.get("dnsToken")),
     ...appKeys.filter((key) => !appsConfig.get(key)?.trim()).map(missingAppSecret),
   ];
-  const problems = joinProblems(
+  const problems = joinFileProblems(
     locate(found),
     { stack, file },
     (text) => void pulumi.log.warn(text),

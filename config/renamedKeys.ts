@@ -4,8 +4,9 @@ import { textFix } from "./problems/fix";
 import { printedEdit } from "./problems/printedFix";
 import { parsePath, type Problem } from "./problems/problem";
 import { parseStackFile } from "./file/stackText";
-import type { ParsedStackFile } from "./file/parsedStackFile";
-import { validate } from "./validate";
+import type { ParsedStackFile } from "../platform/stackFile/parsedStackFile";
+import { validate } from "../platform/settings/validate";
+import { joinProblems } from "./joinProblems";
 
 /** Each round reaches one level deeper. A key behind an alias could be renamed back and forth. */
 const maximumRounds = 6;
@@ -42,7 +43,7 @@ const has = (problems: readonly Problem[], { path, message }: Problem): boolean 
  * Adds the errors that misspelt keys hide, and removes those that they cause. The added fixes are edits:
  * a command would create the right key next to the misspelt one.
  */
-export function withRenamedKeys(
+function withRenamedKeys(
   errors: readonly Problem[],
   stack: string | undefined,
   file: ParsedStackFile,
@@ -63,3 +64,19 @@ export function withRenamedKeys(
     });
   return withRenamedKeys([...kept, ...added], stack, renamed, round + 1);
 }
+
+/** As `joinProblems`, with the errors that the misspelt keys of the file hide. */
+export const joinFileProblems = (
+  problems: readonly Problem[],
+  {
+    stack,
+    file,
+  }: { readonly stack: string | undefined; readonly file: ParsedStackFile | undefined },
+  warn: (message: string, problem: Problem) => void,
+): readonly Problem[] =>
+  joinProblems(
+    problems,
+    { stack, file },
+    warn,
+    file && ((errors) => withRenamedKeys(errors, stack, file)),
+  );

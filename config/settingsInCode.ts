@@ -4,22 +4,23 @@ import { judgingOfRun } from "./judgingOfRun";
 import { ConfigError } from "./problems/configError";
 import { joinProblems } from "./joinProblems";
 import { withDeployedVersions } from "./deployed/state/versions";
-import { unlistedFeature } from "./model/features/unlisted";
 import { judgeFindings } from "./checks/common/judgeFindings";
 import { withFilesBeside } from "./file/filesBeside";
 import { textFix } from "./problems/fix";
 import { placeholdersOfRun } from "./deployed/state/placeholdersOfRun";
 import type { Problem } from "./problems/problem";
 import { warn, wordForCode } from "./problems/wording";
-import type { Settings, settingsSchema } from "./sections/settings";
+import { coreSchema, type Settings } from "./sections/settings";
 import { exportedResources } from "./base/pulumi/stackState";
-import { validate } from "./validate";
 import { valueAt, valueAtPath } from "./base/values";
 import { copyProblems, rememberValid } from "./copiedSettings";
-import { noteOtherSecrets } from "./file/encryptedSettings";
 import { secretsOfRun } from "./secretsOfRun";
+import { lateValues, throwProblems } from "./problems/inCode";
+import type { Platform } from "./platform";
+import { noteSecrets } from "./file/secretSettings";
+import { validateWith } from "./validate";
 
-type Written = z.input<typeof settingsSchema>;
+type Written = z.input<typeof coreSchema>;
 type Sites = NonNullable<Written["sites"]>;
 type Optional<Owner, Key extends keyof Owner> = Omit<Owner, Key> & Partial<Pick<Owner, Key>>;
 type Frozen<Value> = Value extends object
@@ -35,34 +36,6 @@ export type ClusterSettings = Frozen<
 
 /** An entry of `nodes`. */
 export type WrittenNode = ClusterSettings["nodes"][number];
-
-/** The Outputs and promises in a value that decides which resources exist. */
-export function lateValues(value: unknown, path: readonly PropertyKey[]): readonly Problem[] {
-  if (typeof value !== "object" || value === null) return [];
-  const isOutput = pulumi.Output.isInstance(value);
-  if (!isOutput && !("then" in value && typeof value.then === "function")) {
-    return Object.entries(value).flatMap(([key, below]) =>
-      lateValues(below, [...path, Array.isArray(value) ? Number(key) : key]),
-    );
-  }
-  return [
-    {
-      path: z.core.toDotPath(path),
-      label: z.core.toDotPath(path),
-      message: `expected a plain value, got ${isOutput ? "an Output" : "a Promise"}; it decides which resources exist`,
-      ...textFix(
-        "await it in 'export = async () => { … }', as in 'await reference.getOutputValue(name)' (docs/pulumi/components.md#outputs-as-arguments)",
-      ),
-    },
-  ];
-}
-
-/** @throws ConfigError unless the list is empty */
-export function throwProblems(problems: readonly Problem[]): void {
-  if (problems.length === 0) return;
-  wordForCode();
-  throw new ConfigError(problems, pulumi.getStack());
-}
 
 /** Defaults from all over the schema. Only validated settings have them all. */
 const defaulted = [
@@ -80,7 +53,7 @@ export const isValidated = (settings: ClusterSettings | Settings): settings is S
   settings.nodes.every(({ localPathGiB }) => localPathGiB !== undefined);
 
 /** The sections that only a stack file can have. */
-function misplaced(key: string): readonly Problem[] {
+function misplaced(key: string, platform: Platform): readonly Problem[] {
   const problem = (message: string, fix: string): readonly Problem[] => [
     { path: key, label: `settings.${key}`, message, ...textFix(fix) },
   ];
@@ -90,7 +63,7 @@ function misplaced(key: string): readonly Problem[] {
       "write it as hybrid:policy into the stack's configuration",
     );
   }
-  if (unlistedFeature(key) === undefined) return [];
+  if (!platform.isOfFeature(key)) return [];
   return problem(
     "belongs to a feature, which only hybridStack() creates",
     "remove it, or use a stack file (docs/pulumi/components.md#what-needs-a-stack-file)",
@@ -102,16 +75,19 @@ function misplaced(key: string): readonly Problem[] {
  *
  * @throws ConfigError with all problems
  */
-export function validatedSettings(given: ClusterSettings | Settings): Settings {
+export function validatedSettings(given: ClusterSettings | Settings, platform: Platform): Settings {
   if (isValidated(given)) {
     // Helm takes Outputs, and the plans of features are no settings.
     throwProblems(lateValues({ ...given, helmValues: {}, features: [] }, ["settings"]));
-    throwProblems(copyProblems(given));
+    throwProblems(copyProblems(given, platform));
     return rememberValid(given);
   }
   wordForCode();
-  noteOtherSecrets(secretsOfRun());
-  throwProblems([...lateValues(given, ["settings"]), ...Object.keys(given).flatMap(misplaced)]);
+  noteSecrets(secretsOfRun());
+  throwProblems([
+    ...lateValues(given, ["settings"]),
+    ...Object.keys(given).flatMap((key) => misplaced(key, platform)),
+  ]);
   const stack = pulumi.getStack();
   // Without undefined values, as in a stack file.
   const written = JSON.parse(JSON.stringify(given)) as Record<string, unknown>;
@@ -123,7 +99,7 @@ export function validatedSettings(given: ClusterSettings | Settings): Settings {
     );
   sections["cluster"] = withDeployedVersions(sections["cluster"], stack, resourcesOfCluster, warn);
   const judging = judgingOfRun();
-  const { settings, problems, warnings } = validate(sections, undefined, judging);
+  const { settings, problems, warnings } = validateWith(platform, sections, judging);
   const found = locate([
     ...warnings,
     ...problems,

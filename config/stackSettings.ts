@@ -1,7 +1,6 @@
 import { z } from "zod";
 import { judgeFindings, type Judging } from "./checks/common/judgeFindings";
 import { ConfigError } from "./problems/configError";
-import { joinProblems } from "./joinProblems";
 import { withDeployedDatabases } from "../migrations/state/databases";
 import type { ReadState } from "./base/pulumi/cli";
 import { encryptedPaths } from "./file/encryptedSettings";
@@ -12,7 +11,8 @@ import type { Problem } from "./problems/problem";
 import { projectDirectory } from "./base/root";
 import type { Settings } from "./sections/settings";
 import { parseStackFile } from "./file/stackText";
-import { validate } from "./validate";
+import { validate } from "../platform/settings/validate";
+import { joinFileProblems } from "./renamedKeys";
 
 const notDecrypted = (path: string): Problem => ({
   path,
@@ -26,7 +26,7 @@ const notDecrypted = (path: string): Problem => ({
  * @param stack name for the commands in the error message
  * @param warn receives the problems that do not stop a command
  * @param directory of the stack file, for the files beside it
- * @param features default: only the sections of the core are valid
+ * @param features default: the sections of features are invalid
  * @param readState default: the stack is new
  * @param judging default: a deployment
  * @throws ConfigError with all problems of the file
@@ -58,7 +58,7 @@ export function parseSettings(
     typeof cause === "string" ? notDecrypted(cause) : cause,
   );
   const all = [...found, ...judgeFindings(findings, judging), ...warnings];
-  const errors = joinProblems(locate(all), { stack, file }, warn);
+  const errors = joinFileProblems(locate(all), { stack, file }, warn);
   if (settings === undefined || errors.length > 0) throw new ConfigError(errors, stack, file);
   return settings;
 }

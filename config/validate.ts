@@ -1,45 +1,38 @@
 import { type RemovedKey, withoutRemovedKeys } from "../migrations/stackFile/removedKeys";
 import type { PartialSettings } from "./checks/common/check";
 import { type Judging, judgeFindings } from "./checks/common/judgeFindings";
-import { withMarkedValues } from "./checks/input/markedValues";
 import { vendorKeys } from "./checks/nodes/machines";
-import { checkSections, checkSettings, type Rules } from "./checks/passes";
-import { withFeatureKeys } from "./model/apps/featureKeys";
-import { rememberFeatures } from "./model/apps/inCode";
-import { withValidApps } from "./model/apps/validEntries";
-import { enabledFeatures } from "./model/features/enabled";
-import type { Features } from "./model/features/feature";
 import { withDefaultTalos } from "./model/nodes/defaultTalos";
-import { planSettings, resolveSettings } from "./model/settings";
 import { removalFix } from "./problems/fix";
 import { isError, type Problem } from "./problems/problem";
 import { withSettledFixes } from "./problems/settledFixes";
 import { withAbsentHome } from "./sections/absentKeys";
 import { exemptionsIn } from "./sections/policy";
-import type { CoreSettings, Settings } from "./sections/settings";
-import { stackSchemaOf } from "./sections/stackSchema";
+import { coreSchema, type CoreSettings, type Settings } from "./sections/settings";
 import { cleanForm } from "./sections/values/cleanForm";
 import { validParts } from "./sections/values/validParts";
+import type { Platform, Schemas, Sections } from "./platform";
+import { withBackupSettings } from "./model/backups/destination";
+import { withShapeDefaults } from "./model/shapeDefaults";
+import { unknownServerTypes } from "./checks/sizing/serverLocations";
+import { checksWith, forChecks } from "./checks";
+import { schemaProblems } from "./checks/input/schemaProblems";
+import { modelProviderProblems } from "./checks/platform/inference";
 
-type Sections = Readonly<Record<string, unknown>>;
-
-type ValidationResult = { readonly warnings: readonly Problem[] } & (
+export type ValidationResult = { readonly warnings: readonly Problem[] } & (
   | { readonly settings: Settings; readonly problems: readonly [] }
   | { readonly settings?: undefined; readonly problems: readonly Problem[] }
 );
 
-/** The sections that belong to the core. */
+/** All sections but those of the features. */
 export const coreSections = (sections: Sections): Sections =>
-  Object.fromEntries(Object.entries(sections).filter(([key]) => key in stackSchemaOf().core.shape));
+  Object.fromEntries(Object.entries(sections).filter(([key]) => key in coreSchema.shape));
 
-/** Undefined unless all sections of the core match their schemas. */
-function parseCore(input: Sections, features?: Features): CoreSettings | undefined {
-  const { core } = stackSchemaOf(features);
-  return core.safeParse(cleanForm(core, coreSections(input))).data;
+/** With the defaults that depend on other settings. Undefined unless all these sections match their schemas. */
+function parseCore(input: Sections, { core }: Schemas): CoreSettings | undefined {
+  const { data } = core.safeParse(cleanForm(core, coreSections(input)));
+  return data && withBackupSettings(withShapeDefaults(data, input));
 }
-
-const validCore = (input: Sections, features?: Features): PartialSettings =>
-  withValidApps(validParts(stackSchemaOf(features).core, coreSections(input)), features);
 
 function removedKeyProblem({ section, key, replacement }: RemovedKey): Problem {
   const path = `${section}.${key}`;
@@ -51,55 +44,78 @@ function removedKeyProblem({ section, key, replacement }: RemovedKey): Problem {
   };
 }
 
+/** The values that do not match their schema. @param ofVendors the result of `vendorKeys` */
+function invalidValues(
+  input: Sections,
+  valid: PartialSettings,
+  ofVendors: readonly Problem[],
+  platform: Platform,
+): readonly Problem[] {
+  const ofTypes = unknownServerTypes(forChecks(valid, platform), input);
+  return schemaProblems(input, platform)
+    .filter(({ path }) => !ofVendors.some((problem) => problem.path === path))
+    .concat(ofVendors)
+    .map((problem) => ofTypes.find(({ path }) => path === problem.path) ?? problem);
+}
+
 /** All problems of the sections, and their settings if those of the core match the schema. */
 function evaluate(
   written: Sections,
-  rules: Rules,
+  platform: Platform,
+  judging: Judging,
 ): { readonly found: readonly Problem[]; readonly settings?: Settings } {
-  const { features } = rules;
   // Sections: what is written.
   const { sections, removed } = withoutRemovedKeys(written);
-  const input = withFeatureKeys(withDefaultTalos(sections), features);
+  const input = platform.withImplied(withDefaultTalos(sections));
   const ofVendors = vendorKeys(input);
-  const parsed = ofVendors.length === 0 ? parseCore(input, features) : undefined;
+  const parsed = ofVendors.length === 0 ? parseCore(input, platform.schemas) : undefined;
+
   // Model: what follows from it.
-  const enabled = enabledFeatures(input, features);
-  const resolved = parsed && resolveSettings(parsed, input, enabled);
-  const valid = resolved?.settings ?? validCore(input, features);
-  // Checks: each section, then the whole with the plans of the sections that have passed.
-  const checked = checkSections(input, ofVendors, valid, enabled, rules);
-  const planned = resolved && planSettings(resolved, checked.accepted, features);
+  const planned = parsed && platform.plan(parsed, input, judging);
+  const { settings, hasLogin, ofFeatureSettings, ofFeatures, failures } =
+    planned ??
+    platform.checkParts(validParts(platform.schemas.core, coreSections(input)), input, judging);
+
+  // Checks: each value, then the whole. They see an invalid value as missing.
+  const ofSchema = invalidValues(input, settings, ofVendors, platform);
+  const hasInvalidGpu = ofSchema.some(({ path }) => /^nodes\[\d+]\.gpu$/.test(path));
+  const ofChecks = checksWith(platform).flatMap((check) => check(settings, input));
   const found = [
-    ...checkSettings(input, planned?.settings ?? valid, checked, enabled, rules),
-    ...judgeFindings(removed.map(removedKeyProblem), rules.judging),
+    ...ofSchema,
+    ...judgeFindings(ofChecks, judging).filter(
+      ({ path }) => !(hasInvalidGpu && path === "inference.hostname"),
+    ),
+    ...ofFeatureSettings,
+    ...modelProviderProblems(settings, hasLogin).filter(
+      ({ path }) => !ofSchema.some((problem) => problem.path === path),
+    ),
+    ...ofFeatures,
+    ...judgeFindings(removed.map(removedKeyProblem), judging),
   ];
 
   if (planned === undefined) return { found };
-  if (planned.failures.length > 0 && !found.some(isError)) throw planned.failures[0];
-  if (features !== undefined) rememberFeatures(planned.settings, features);
+  if (failures.length > 0 && !found.some(isError)) throw failures[0];
   return { found, settings: withAbsentHome(planned.settings) };
 }
 
 /**
- * Validates the settings of a stack file against the schema and all checks.
+ * Validates settings against the schemas and the checks of the core and of a platform.
  *
- * @param features default: only the sections of the core are valid
- * @param judging default: a deployment of a new stack, with the exemptions of `input`
+ * @param given default: a deployment of a new stack, with the exemptions of `input`
  */
-export function validate(
+export function validateWith(
+  platform: Platform,
   input: Sections,
-  features?: Features,
-  judging: Judging = {},
+  given: Judging = {},
 ): ValidationResult {
-  const exemptions = exemptionsIn(input["policy"]);
-  const rules = { features, judging: { exemptions, ...judging } };
-  const { found: evaluated, settings } = evaluate(input, rules);
-  const found = withMarkedValues(input["apps"], evaluated);
+  const judging = { exemptions: exemptionsIn(input["policy"]), ...given };
+  const { found: evaluated, settings } = evaluate(input, platform, judging);
+  const found = platform.withCauses(input, evaluated);
   const problems = found.filter(isError);
   const warnings = found.filter(({ isWarning }) => isWarning);
   if (settings !== undefined && problems.length === 0) return { settings, problems: [], warnings };
-  const clean = cleanForm(stackSchemaOf(features).sections, input);
+  const clean = cleanForm(platform.schemas.sections, input);
   const problemsOf = (tried: unknown): readonly Problem[] =>
-    evaluate(tried as Sections, rules).found;
+    evaluate(tried as Sections, platform, judging).found;
   return { problems: withSettledFixes(problems, clean, problemsOf), warnings };
 }

@@ -8,7 +8,7 @@ import { isSimulated } from "../config/base/pulumi/simulatedRun";
 import type { StateResource } from "../config/base/pulumi/state";
 import { projectDirectory } from "../config/base/root";
 import { readStackFileAt } from "../config/file/stackFile";
-import { parseSection } from "../config/file/stackText";
+import { parseSection } from "../config/file/configKeys";
 import { setCurrentStack } from "./engine/currentStack";
 import { setEnabledFeatures } from "./engine/enabledFeatures";
 import { withoutDefaults } from "./engine/programShape";
@@ -21,7 +21,7 @@ import {
 import { declaredFeatures, initialSettings, patchedFieldsIn } from "./engine/stackConfiguration";
 import { suppressUnknownWarnings } from "./engine/suppressUnknownWarnings";
 import { rulesWith } from "./rules";
-import type { ParsedStackFile } from "../config/file/parsedStackFile";
+import type { ParsedStackFile } from "../platform/stackFile/parsedStackFile";
 
 /** The empty state of an offline preview says nothing about the real stack. */
 function deployedResources(stack: string): readonly StateResource[] | undefined {

@@ -2,7 +2,7 @@ import { dnsBackupJob, dnsBackupPattern, dnsNamespace } from "../../components/d
 import { etcdBackupNamespace, snapshotPattern } from "../../components/etcd/names";
 import { backupFolder } from "../../config/model/backups/destination";
 import { objectsJob, objectsSuffix } from "../../config/model/backups/objects";
-import { backupNamespace } from "../../config/model/backups/server";
+import { backupNamespace } from "../../config/model/backups/volumeServers";
 import type { BucketSettings } from "../../config/sections/bucket";
 import type { ObjectName } from "../../config/model/features/plan";
 import type { Settings } from "../../config/sections/settings";

@@ -2,8 +2,8 @@ import type { CronJob, Job } from "../../config/base/kubernetes/kinds/builtIn";
 import type { PostgresCluster } from "../../config/base/kubernetes/kinds/cloudNativePg";
 import { ownerLabel } from "../../config/model/backups/buckets";
 import { reportsConfigMap, reportsOf } from "../../config/model/backups/reports";
-import { backupNamespace, maintenanceName } from "../../config/model/backups/server";
-import { claimsJobName } from "../../config/model/cluster/claimBackups";
+import { maintenanceName } from "../../config/model/backups/server";
+import { backupNamespace, claimsJobName } from "../../config/model/backups/volumeServers";
 import type { Settings } from "../../config/sections/settings";
 import {
   databasesOf,

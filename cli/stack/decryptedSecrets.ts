@@ -1,5 +1,5 @@
 import { PassphraseCipher } from "../../config/base/secrets/passphraseCipher";
-import type { ParsedStackFile } from "../../config/file/parsedStackFile";
+import type { ParsedStackFile } from "../../platform/stackFile/parsedStackFile";
 import { readParsedStack } from "../../config/file/stackFile";
 import { valueAt } from "../../config/base/values";
 import type { StackContext } from "./context";

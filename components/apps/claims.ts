@@ -2,11 +2,8 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { backupMark } from "../../config/model/cluster/claimBackups";
 import type { App } from "../../config/model/apps/apps";
-import {
-  hcloudStorageClass,
-  homeClassOfVolume,
-  proxmoxStorageClass,
-} from "../../config/model/storage/volumeClasses";
+import { hcloudStorageClass, proxmoxStorageClass } from "../../config/model/storage/volumeClasses";
+import { homeClassOfVolume } from "../../config/model/apps/volumeClasses";
 import { volumeName } from "../../config/model/apps/names";
 
 /** On a claim whose class follows from `datastores`, and not from a transformation. */

@@ -5,11 +5,12 @@ import { templatesName, fileKey, filesName, programSecret } from "../../config/m
 import type { App } from "../../config/model/apps/apps";
 import { containersOf } from "../../config/model/apps/containers";
 import { lostPlaceOf } from "../../config/model/backups/databaseServers";
-import { modelKeySecret, secretsOf } from "../../config/model/apps/secrets";
+import { secretsOf } from "../../config/model/apps/secrets";
+import { modelKeySecret } from "../../config/model/cluster/modelKey";
 import type { Settings } from "../../config/sections/settings";
 import { smtpSecret } from "../../config/sections/smtp";
 import { smtpPasswordKey } from "../../config/base/secrets/coreSecrets";
-import { fullKey } from "../../config/file/stackKeys";
+import { fullKey } from "../../config/file/configKeys";
 import type { SharedSecret } from "../features/context";
 import { PlannedResource } from "../features/plannedResource";
 import { createModelKey } from "../inference/clientSecrets";

@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { copiedServersOf } from "../../config/model/backups/databaseServers";
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
 import { podsOf, tcp } from "../../config/base/kubernetes/networkRules";
-import { portsOf } from "../../config/model/apps/ports";
+import { portsOf } from "../../config/model/network/ports";
 import type { App } from "../../config/model/apps/apps";
 import { backupLabel } from "../backup/names";
 import { operatorObject } from "../kubernetes/operatorObject";

@@ -9,7 +9,8 @@ import { warn } from "../../config/problems/wording";
 import { savedExportsOf } from "../../config/model/backups/shareBackups";
 import type { Settings } from "../../config/sections/settings";
 import { type AnyShare, sharesNamespace } from "../../config/sections/sharedStorage";
-import { allDeclared, withAppsInCode } from "../routing/declarations";
+import { allDeclared } from "../routing/declarations";
+import { withAppsInCode } from "./appsInCode";
 import { sharedClaim } from "./sharedVolume";
 
 /** A share that a stack has already can be full. Plain Pulumi prints no plan of backups. */

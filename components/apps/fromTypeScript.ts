@@ -19,13 +19,15 @@ import { schemaProblems } from "../../config/checks/input/schemaProblems";
 import { exportedResources } from "../../config/base/pulumi/stackState";
 import { valueAt } from "../../config/base/values";
 import { operatorObject } from "../kubernetes/operatorObject";
-import { allDeclared, declarationsOf, withAppsInCode } from "../routing/declarations";
+import { allDeclared } from "../routing/declarations";
+import { appsInCodeOf, withAppsInCode } from "./appsInCode";
 import { allowedRequests } from "../../config/sections/values/appCalls";
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
 import { kourierPolicySpec } from "./knativeService";
 import { lackProblems, lackText } from "./lacks";
 import { callerRule, limitedCallerRules } from "./networkPolicy";
 import { registryOutsideStackFile } from "./registry";
+import { platformWith } from "../../platform/settings/validate";
 
 type ClusterSettings = Pick<Settings, "apps" | "gateway" | "features">;
 
@@ -83,7 +85,8 @@ export function declareInCode(written: WrittenApp, settings: ClusterSettings): A
     }));
   if (ofFeatures.length > 0) throw invalidApp(input, ofFeatures);
   const { data } = schema.safeParse(input);
-  if (data === undefined) throw invalidApp(input, schemaProblems({ apps: [input] }, features));
+  if (data === undefined)
+    throw invalidApp(input, schemaProblems({ apps: [input] }, platformWith(features)));
   const app = withOnlySite(data, settings);
   if (missingKeys(app).length > 0)
     throw invalidApp(input, checkApps({ apps: [{ ...app, calls: [] }] }));
@@ -98,14 +101,14 @@ export function declareInCode(written: WrittenApp, settings: ClusterSettings): A
   if (unread.length > 0) throw invalidApp(input, unread);
   if (app.use === "registry") throw registryOutsideStackFile();
   const resolved = inDeployedVersion(app, settings);
-  declarationsOf(settings).apps.push(resolved.entry);
-  declarationsOf(settings).resolved.push(resolved);
+  appsInCodeOf(settings).push(resolved);
   return resolved;
 }
 
 /** For a program that does not call `guardApps`. */
 export async function warnWithoutGuard(name: string, settings: ClusterSettings): Promise<void> {
-  const { accepted, resolved } = await allDeclared(settings);
+  const { accepted } = await allDeclared(settings);
+  const resolved = appsInCodeOf(settings);
   if (accepted !== undefined) return;
   const lacks = resolved
     .filter(({ app }) => app.name === name)

@@ -2,8 +2,9 @@ import * as pulumi from "@pulumi/pulumi";
 import type { AppSettings } from "../../config/sections/app";
 import { isRepair } from "../../config/base/pulumi/repairRun";
 import { isRestore } from "../../config/base/pulumi/restoreRun";
-import { checks } from "../../config/checks";
-import { completeAppsOf, duplicates } from "../../config/checks/common/appEntries";
+import { checks } from "../../platform/settings/validate";
+import { completeAppsOf } from "../../config/checks/common/appEntries";
+import { duplicates } from "../../config/base/lists";
 import type { PartialSettings } from "../../config/checks/common/check";
 import { judgeFindings } from "../../config/checks/common/judgeFindings";
 import { judgingOfRun } from "../../config/judgingOfRun";
@@ -17,12 +18,17 @@ import {
 } from "../../config/deployed/apps/changes";
 import { keptClaimProblems } from "../../config/deployed/apps/keptClaims";
 import { deployedStack } from "../../config/deployed/changes/deployedStack";
-import { movesEntryToVps, unstatedAccess } from "../../config/deployed/changes/shapeChanges";
+import { movesEntryToVps } from "../../config/deployed/changes/shapeChanges";
+import { unstatedAccess } from "../../config/deployed/apps/unstatedAccess";
 import { gatewayNames } from "../../config/model/cluster/hostnames";
 import { platformAllowances } from "../../config/model/cluster/clusterAllowances";
-import { eachPort, portText, publicPortsOf } from "../../config/model/apps/ports";
-import { type App, featureHostnames } from "../../config/model/apps/apps";
-import { covers, tenantListenersOf } from "../../config/model/network/gatewayListeners";
+import { eachPort, portText, publicPortsOf } from "../../config/model/network/ports";
+import type { App } from "../../config/model/apps/apps";
+import {
+  covers,
+  featureHostnames,
+  tenantListenersOf,
+} from "../../config/model/network/gatewayListeners";
 import { homeHostnames } from "../../config/model/network/homeAccess";
 import { formatValue, isError, type Problem } from "../../config/problems/problem";
 import { asGuardRefusal, guardRun, refuse } from "../../config/problems/refusal";
@@ -32,7 +38,8 @@ import type { Settings } from "../../config/sections/settings";
 import { deployedResources } from "../../config/base/pulumi/stackState";
 import { movedShareWarnings } from "../platform/shareLinks";
 import { publishedPorts } from "../gateway/publishedPorts";
-import { allDeclared, declarationsOf, withAppsInCode } from "../routing/declarations";
+import { allDeclared, declarationsOf } from "../routing/declarations";
+import { appsInCodeOf, withAppsInCode } from "./appsInCode";
 import { deployedApps, textsInState } from "./deployedApps";
 import { dollarWarnings } from "./expansion";
 import { lackProblems, lackText } from "./lacks";
@@ -108,10 +115,9 @@ function withCodeNames(
 
 /** @param refusesOnlyData for a program that has not asked for the guard. It also refuses findings, and warns of the rest */
 async function checkApps(settings: Settings, refusesOnlyData = false): Promise<void> {
-  const [{ apps: inCode, resolved, hostnames }, deployed] = await Promise.all([
-    allDeclared(settings),
-    deployedApps(),
-  ]);
+  const [{ hostnames }, deployed] = await Promise.all([allDeclared(settings), deployedApps()]);
+  const resolved = appsInCodeOf(settings);
+  const inCode = resolved.map(({ entry }) => entry);
   const all = withAppsInCode(settings);
   const entries = completeAppsOf(all);
   const named = (problem: Problem): Problem => withCodeNames(problem, settings.apps.length, inCode);
@@ -199,8 +205,8 @@ export function guardApps(
 
 /** Guards the data of a cluster's applications, unless the program calls `guardApps`. */
 export async function guardAppData(settings: Settings): Promise<void> {
-  const declarations = await Promise.resolve(declarationsOf(settings));
-  if (declarations.accepted !== undefined || declarations.namespaces.size === 0) return;
+  const declarations = declarationsOf(settings);
+  if (declarations.accepted !== undefined) return;
   declarations.accepted = checkApps(settings, true).catch(refuse);
   await declarations.accepted;
 }

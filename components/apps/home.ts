@@ -1,12 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { appsIn } from "../../config/model/apps/resolved";
 import type { App } from "../../config/model/apps/apps";
-import {
-  type HomeAccess,
-  homeAccessOf,
-  isHomeOnly,
-  neededAtHome,
-} from "../../config/model/network/homeAccess";
+import { isHomeOnly } from "../../config/model/network/homeAccess";
+import { type HomeAccess, homeAccessOf, neededAtHome } from "../../platform/homeAccess/model";
 import type { Settings } from "../../config/sections/settings";
 import { declarationsOf } from "../routing/declarations";
 

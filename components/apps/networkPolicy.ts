@@ -12,7 +12,8 @@ import {
   publicAddresses,
   tcp,
 } from "../../config/base/kubernetes/networkRules";
-import { portsOf, servedPorts } from "../../config/model/apps/ports";
+import { servedPorts } from "../../config/model/apps/ports";
+import { portsOf } from "../../config/model/network/ports";
 import { type App, frontPort } from "../../config/model/apps/apps";
 import { destinationsBesideVpn, type Vpn, vpnPort } from "../../config/model/apps/vpn";
 import { isHomeOnly } from "../../config/model/network/homeAccess";

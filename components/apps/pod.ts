@@ -3,7 +3,7 @@ import { isStopped } from "../../config/model/apps/stopped";
 import { withoutEmptyValues } from "../../config/base/kubernetes/emptyValues";
 import { type AppContainer, helpersOf, mainContainerOf } from "../../config/model/apps/containers";
 import { gpuRuntimeName } from "../../config/model/apps/names";
-import { portsOf } from "../../config/model/apps/ports";
+import { portsOf } from "../../config/model/network/ports";
 import type { App } from "../../config/model/apps/apps";
 import { resolvedAtHome } from "../home/resolver";
 import { atHome, noEvictionTolerations, onVps } from "../workloads/placement";

@@ -2,7 +2,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { cleanArguments } from "../../config/sections/values/cleanForm";
 import { dnsName } from "../../config/sections/values/formats";
-import { listenersFor } from "../../config/model/apps/apps";
+import { listenersFor } from "../../config/model/network/gatewayListeners";
 import type { Settings } from "../../config/sections/settings";
 import { type RoutePods, declarationsOf } from "../routing/declarations";
 import { type PathBackend, routeSpec } from "../gateway/routeSpec";

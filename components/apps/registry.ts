@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import { registryCaches, registryLogin } from "../../catalog/registry";
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
-import { registryOf } from "../../config/model/apps/readyMade";
+import { registryOf } from "../../config/model/nodes/mirrors";
 import type { Settings } from "../../config/sections/settings";
 import { operatorObject } from "../kubernetes/operatorObject";
 import { labelsOf } from "../workloads/appNames";

@@ -1,8 +1,9 @@
 import type * as k8s from "@pulumi/kubernetes";
-import type { PlannedObject } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import type { App } from "../../config/model/apps/apps";
 import { namespaceRole, tokenAudience } from "../vault/names";
 import { fileKey } from "../../config/model/apps/names";
+import { secretsStoreDriver } from "../../catalog/secretsStoreCsi";
 
 /* `secretFiles`: the Secrets Store CSI driver reads them from Vault into the memory of the node when a pod starts. */
 
@@ -12,7 +13,7 @@ export const hasSecretFiles = ({ secretFiles = {} }: Pick<App, "secretFiles">): 
   Object.keys(secretFiles).length > 0;
 
 export const secretFilesSource: k8s.types.input.core.v1.CSIVolumeSource = {
-  driver: "secrets-store.csi.k8s.io",
+  driver: secretsStoreDriver,
   readOnly: true,
   volumeAttributes: { secretProviderClass: className },
 };

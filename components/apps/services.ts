@@ -7,13 +7,8 @@ import {
   podLabelsOf,
   serviceOf,
 } from "../../config/model/apps/external";
-import {
-  type AppPort,
-  eachPort,
-  pathRoutesOf,
-  portsOf,
-  portText,
-} from "../../config/model/apps/ports";
+import { pathRoutesOf } from "../../config/model/apps/ports";
+import { type AppPort, eachPort, portsOf, portText } from "../../config/model/network/ports";
 import { type App, frontPort } from "../../config/model/apps/apps";
 import { internalPathsOf } from "../../config/model/apps/internalPaths";
 import { isHomeOnly } from "../../config/model/network/homeAccess";

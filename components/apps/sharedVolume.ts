@@ -2,11 +2,11 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import type { App } from "../../config/model/apps/app";
 import { isOnMachine } from "../../config/model/storage/machineShares";
+import { distinctExports } from "../../config/model/storage/shares";
 import {
-  distinctExports,
   inheritedBackupsOf,
   sharedDirectoriesOf,
-} from "../../config/model/apps/shares";
+} from "../../config/model/storage/sharedDirectories";
 import { backupMark, savedDirectoryMark } from "../../config/model/cluster/claimBackups";
 import { type AnyShare, sharedStorageClass } from "../../config/sections/sharedStorage";
 import {

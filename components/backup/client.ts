@@ -1,9 +1,5 @@
-import {
-  backupNamespace,
-  repositoryUrl,
-  serverName,
-  serverPort,
-} from "../../config/model/backups/server";
+import { repositoryUrl, serverName, serverPort } from "../../config/model/backups/server";
+import { backupNamespace } from "../../config/model/backups/volumeServers";
 import { scriptFile } from "../../config/base/kubernetes/scriptFile";
 import { secretVariable } from "../../config/base/kubernetes/secretVariable";
 import { dns, podsOf, tcp } from "../../config/base/kubernetes/networkRules";

@@ -2,7 +2,7 @@ import { laterNumbers } from "../../config/deployed/changes/changedKeys";
 import { settingOf } from "../../config/sections/backup";
 import type { BucketSettings } from "../../config/sections/bucket";
 import { archiveKey, archiveKeySecret } from "../../config/model/backups/archive";
-import { backupNamespace } from "../../config/model/backups/server";
+import { backupNamespace } from "../../config/model/backups/volumeServers";
 import { textFix } from "../../config/problems/fix";
 import { type JsonObject, objectAt, textAt } from "../../config/base/json";
 import type { KubernetesObject } from "../../config/base/kubernetes/kinds/live";

@@ -1,4 +1,5 @@
-import { backupNamespace, serverPort } from "../../config/model/backups/server";
+import { serverPort } from "../../config/model/backups/server";
+import { backupNamespace } from "../../config/model/backups/volumeServers";
 import type { BucketSettings } from "../../config/sections/bucket";
 import { dns, podsOf, tcp } from "../../config/base/kubernetes/networkRules";
 import type { Route } from "../routing/declarations";

@@ -10,11 +10,11 @@ import {
   storagePaths,
   tenantObjectsRole,
 } from "../../config/model/backups/objects";
-import { backupNamespace, backupSites } from "../../config/model/backups/server";
+import { backupSites } from "../../config/model/backups/server";
+import { backupNamespace } from "../../config/model/backups/volumeServers";
 import type { BucketSettings } from "../../config/sections/bucket";
-import type { PlannedObject } from "../../config/model/features/plan";
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
-import { kubernetesObject } from "../../config/base/kubernetes/object";
+import { kubernetesObject, type PlannedObject } from "../../config/base/kubernetes/object";
 import { boundRole, rbacGroup } from "../../config/base/kubernetes/roles";
 import { tcp } from "../../config/base/kubernetes/networkRules";
 import type { Settings } from "../../config/sections/settings";

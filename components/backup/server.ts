@@ -1,11 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import {
-  backupNamespace,
-  backupSites,
-  maintenanceName,
-  serverName,
-} from "../../config/model/backups/server";
+import { backupSites, maintenanceName, serverName } from "../../config/model/backups/server";
+import { backupNamespace } from "../../config/model/backups/volumeServers";
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
 import type { Settings, Site } from "../../config/sections/settings";
 import type { BackupSecretKey } from "../../config/base/secrets/coreSecrets";

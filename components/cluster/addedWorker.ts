@@ -1,5 +1,4 @@
 import * as pulumi from "@pulumi/pulumi";
-import { checks } from "../../config/checks";
 import { judgeFindings } from "../../config/checks/common/judgeFindings";
 import { judgingOfRun } from "../../config/judgingOfRun";
 import { cleanArguments } from "../../config/sections/values/cleanForm";
@@ -17,11 +16,15 @@ import { replacedNode } from "../../config/base/pulumi/replaceRun";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import type { NodeSettings, Settings } from "../../config/sections/settings";
 import { schemaProblems } from "../../config/checks/input/schemaProblems";
-import { lateValues, throwProblems, type WrittenNode } from "../../config/settingsInCode";
+import type { WrittenNode } from "../../config/settingsInCode";
+import { lateValues, throwProblems } from "../../config/problems/inCode";
 import { deployedResources } from "../../config/base/pulumi/stackState";
 import type { JsonObject } from "../../config/base/json";
 import { requireArguments } from "../run/arguments";
-import { claimNames } from "./defaults";
+import { claimNames } from "../run/claimedNames";
+import { checksWith } from "../../config/checks";
+import { validationOf } from "../run/platform";
+import { noPlatform } from "../../config/platform";
 
 /** A worker that is not in the settings of its cluster. */
 export interface Worker<Args> {
@@ -61,7 +64,12 @@ export function checkedWorkerArgs<Args>(
 
   const withWorker = { ...settings, nodes: [...settings.nodes, node] };
   const index = settings.nodes.length;
-  const found = ofEntry(checks.flatMap((check) => check(withWorker)).filter(isError), index);
+  const found = ofEntry(
+    checksWith(validationOf(settings))
+      .flatMap((check) => check(withWorker))
+      .filter(isError),
+    index,
+  );
   const problems = judgeFindings(found, judgingOfRun());
   throwProblems(problems.filter(isError));
   for (const problem of problems) void warn(formatProblem(problem));
@@ -79,7 +87,7 @@ export function checkedWorkerArgs<Args>(
 function parseWorker(written: WrittenNode, settings: Settings): NodeSettings {
   throwProblems(lateValues(written, ["node"]));
   const entry = cleanArguments(nodeSchema, written);
-  throwProblems(ofEntry(schemaProblems({ nodes: [entry] }), 0));
+  throwProblems(ofEntry(schemaProblems({ nodes: [entry] }, noPlatform), 0));
   const node = nodeSchema.parse(entry);
   // Quorum, ingress and providers follow from the settings.
   if (node.role !== "worker" || !hasVendor(settings, vendorOf(node))) {

@@ -2,8 +2,8 @@ import { charts } from "../../catalog";
 import { type JsonObject, objectsAt } from "../../config/base/json";
 import type { Node, Pod } from "../../config/base/kubernetes/kinds/builtIn";
 import { eligibleNodes, schedulerView, toleratedNodes } from "../../config/base/scheduling";
-import { secretFilesSource } from "../apps/secretFiles";
 import type { Connection } from "../kubernetes/connection";
+import { secretsStoreDriver } from "../../catalog/secretsStoreCsi";
 
 /* Only the Secrets Store CSI driver of its node can unmount a pod's files. Without it, the pod never ends. */
 
@@ -21,7 +21,7 @@ const isTerminating = (pod: Pod): boolean => Boolean(pod.metadata?.deletionTimes
 
 function needsDriver(pod: Pod): boolean {
   const volumes = pod.spec?.volumes ?? [];
-  const hasVolume = volumes.some(({ csi }) => csi?.driver === secretFilesSource.driver);
+  const hasVolume = volumes.some(({ csi }) => csi?.driver === secretsStoreDriver);
   const hasStopped = ["Succeeded", "Failed"].includes(pod.status?.phase ?? "");
   // A finished pod is deleted at once. A terminating one gets that phase before its volumes are unmounted.
   return hasVolume && (!hasStopped || isTerminating(pod));

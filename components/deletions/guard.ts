@@ -8,7 +8,6 @@ import { RunError } from "../../config/base/pulumi/runError";
 import { warn } from "../../config/problems/wording";
 import { replacedNode } from "../../config/base/pulumi/replaceRun";
 import { deployedResources } from "../../config/base/pulumi/stackState";
-import { dumpErrors, dumpErrorsAtStart } from "../gate/dumpGuard";
 import { providerComponents } from "../kubernetes/unregisteredObjects";
 import { stopsForMigration, unreadableStateErrors } from "../run/migration";
 import { driverRemovalErrors } from "./csiDriver";
@@ -16,6 +15,7 @@ import { hasInternals, watchDeclarations } from "./declarations";
 import { detailsOf } from "./details";
 import { runScope } from "./engineScope";
 import { Comparison } from "./findings";
+import { platformOfState } from "../run/platform";
 
 /*
  * A rename is refused before the engine registers the new URN: with both in the state, undoing the edit would delete
@@ -42,6 +42,17 @@ async function runUnguarded(): Promise<void> {
   if (pulumi.runtime.isDryRun()) return;
   const [error] = unreadableStateErrors(Object.keys(await deployedResources()));
   if (error !== undefined) throw new RunError(error);
+}
+
+/** The databases on no volume that the run would end by a replacement. Only an application can have one. */
+async function lostDatabasesAtStart(): Promise<Errors> {
+  return platformOfState(await deployedResources())?.dumpErrorsAtStart(runScope) ?? [];
+}
+
+/** Those that it would end by a deletion. */
+async function lostDatabasesAtEnd(comparison: Comparison): Promise<Errors> {
+  const missing = comparison.missing().map(({ urn }) => urn);
+  return platformOfState(await deployedResources())?.dumpErrors(missing) ?? [];
 }
 
 function startGuard(monitor: Monitor): void {
@@ -84,7 +95,7 @@ function startGuard(monitor: Monitor): void {
   const checkRenames = (): Promise<void> =>
     (next ??= check(async (comparison) => [
       ...comparison.renames(false, undecided),
-      ...(await (atStart ??= dumpErrorsAtStart(runScope))),
+      ...(await (atStart ??= lostDatabasesAtStart())),
     ]));
 
   const [register, signal] = [
@@ -123,7 +134,7 @@ function startGuard(monitor: Monitor): void {
         ...unreadableStateErrors(comparison.missing().map(({ urn }) => urn)),
         // A renamed component needs only its alias.
         ...(renames.length > 0 ? [] : await driverRemovalErrors(comparison.missing())),
-        ...(renames.length > 0 ? [] : await dumpErrors(comparison.missing().map(({ urn }) => urn))),
+        ...(renames.length > 0 ? [] : await lostDatabasesAtEnd(comparison)),
       ];
     }).then(async () => {
       if (isRefused) return;

@@ -3,11 +3,8 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ChartValues } from "../../catalog/values";
 import { mergeValues } from "../../config/base/values";
 import { featureType, keptText } from "../../config/deployed/state/features";
-import type {
-  PlannedFeature,
-  PlannedObject,
-  PlannedSecret,
-} from "../../config/model/features/plan";
+import type { PlannedFeature, PlannedSecret } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { namespacesOf, qualifiedName } from "../../config/model/features/planObjects";
 import { type Json, valueAt } from "../../config/base/json";
 import { routeObject } from "./routeObject";

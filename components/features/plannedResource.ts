@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { PlannedObject } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { isKept, qualifiedName } from "../../config/model/features/planObjects";
 import { withoutEmptyValues } from "../../config/base/kubernetes/emptyValues";
 import { waitForKey } from "../kubernetes/objectAnnotations";

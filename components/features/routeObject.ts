@@ -1,6 +1,7 @@
-import type { PlannedObject, PlannedRoute } from "../../config/model/features/plan";
+import type { PlannedRoute } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { visitorFilters } from "../../config/base/kubernetes/visitorHeaders";
-import { listenersFor } from "../../config/model/apps/apps";
+import { listenersFor } from "../../config/model/network/gatewayListeners";
 import type { Settings } from "../../config/sections/settings";
 import { routeSpec } from "../gateway/routeSpec";
 

@@ -22,6 +22,7 @@ import { Connection, ignoreNotFound } from "../kubernetes/connection";
 import { findObject, untilAnswered } from "../kubernetes/lostRequests";
 import { stopsNode } from "./restarts";
 import { report, resourceHook } from "../run/hooks";
+import type { RunScope } from "../run/platform";
 
 /*
  * Stops an update before it ends the pod of a database that is on no volume, unless the owner has confirmed a dump.
@@ -144,17 +145,11 @@ async function stopReloads(state: JsonObject, atRisk: readonly string[]): Promis
   });
 }
 
-interface Scope {
-  readonly isUpdate: boolean;
-  readonly replaces: (urn: string) => boolean;
-  readonly includes: (urn: string) => boolean;
-}
-
 /**
  * Runs before the first resource changes. No hook judges a replacement, because `pulumi destroy` refuses a state with
  * a hook for deletions.
  */
-export async function dumpErrorsAtStart(runScope: () => Scope): Promise<readonly string[]> {
+export async function dumpErrorsAtStart(runScope: () => RunScope): Promise<readonly string[]> {
   const state = await deployedResources();
   const atRisk = pulumi.runtime.isDryRun() ? [] : appsAtRisk(state);
   if (atRisk.length === 0 || !runScope().isUpdate) return [];

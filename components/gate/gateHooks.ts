@@ -2,7 +2,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { FixableError } from "../../config/base/fixableError";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
-import { guardNodeUpdate } from "./dumpGuard";
 import { clientCertificate, type CertificateAuthority } from "../certificates/clientCertificate";
 import { validFor } from "../certificates/validity";
 import { errorHook, report, resourceHook } from "../run/hooks";
@@ -14,6 +13,8 @@ import { listEtcdMembers } from "./etcdMembers";
 import type { GatePhase, GateRequest, GateSettings } from "./gateRequest";
 import { isNewCluster, isUnconfigured, rejectSecondBootstrap } from "./newCluster";
 import { awaitWorker, workerProblem, type WorkerRequest } from "./workerGate";
+import { platformOfState } from "../run/platform";
+import { deployedResources } from "../../config/base/pulumi/stackState";
 
 /** The authorities that sign the gate's own short-lived client certificates. */
 export interface Authorities {
@@ -141,7 +142,7 @@ export class GateHooks {
     let wasReady = false;
     const before = resourceHook(`${prefix}-before`, async (update) => {
       const { urn } = update;
-      await guardNodeUpdate(nodeName, update);
+      await guardDatabases(nodeName, update);
       await this.#lock.acquire(urn, nodeName, report);
       try {
         const problem = await workerProblem(await request(urn));
@@ -169,7 +170,7 @@ export class GateHooks {
   #before(step: string, nodeName: string, phase: GatePhase): pulumi.ResourceHook {
     return resourceHook(`${this.#name}-${nodeName}-${step}`, async (update) => {
       const { urn } = update;
-      if (phase === "before-change") await guardNodeUpdate(nodeName, update);
+      if (phase === "before-change") await guardDatabases(nodeName, update);
       await this.#lock.acquire(urn, nodeName, report);
       try {
         await this.#pass(nodeName, phase, urn);
@@ -243,4 +244,9 @@ export class GateHooks {
     ]);
     return { kubernetes, talos, probeApiServer, listEtcdMembers };
   }
+}
+
+/** Refuses an update that would end a database on no volume. Only an application can have one. */
+async function guardDatabases(node: string, update: pulumi.ResourceHookArgs): Promise<void> {
+  await platformOfState(await deployedResources())?.guardNodeUpdate(node, update);
 }

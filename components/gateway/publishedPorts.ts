@@ -1,4 +1,4 @@
-import { featurePortsOf, portText, publicPortsOf } from "../../config/model/apps/ports";
+import { featurePortsOf, portText, publicPortsOf } from "../../config/model/network/ports";
 import type { Settings } from "../../config/sections/settings";
 
 type PublishedPort = Settings["network"]["publishedPorts"][number];

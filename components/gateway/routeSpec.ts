@@ -1,6 +1,5 @@
 import { visitorFilters } from "../../config/base/kubernetes/visitorHeaders";
-import type { App } from "../../config/model/apps/apps";
-import { maximumRoutes, type PathRoute } from "../../config/model/apps/ports";
+import { maximumRoutes, type PathRoute } from "../../config/model/network/ports";
 import { gatewayName, gatewayNamespace, listenerFor, type ProxySettings } from "./gateway";
 import { internalMatches } from "./internalMatches";
 
@@ -24,7 +23,9 @@ export function routeSpec(
     paths = [],
     internalPaths = [],
     backend = { name },
-  }: Pick<App, "name" | "hostnames"> & {
+  }: {
+    readonly name: string;
+    readonly hostnames: readonly string[];
     readonly paths?: readonly PathBackend[];
     readonly internalPaths?: readonly string[] | undefined;
     readonly backend?: { readonly name: string; readonly namespace?: string } | undefined;

@@ -1,28 +1,25 @@
 import * as pulumi from "@pulumi/pulumi";
-import { completeAppsOf } from "../../config/checks/common/appEntries";
-import { ConfigError, formatProblem } from "../../config/problems/configError";
 import { checkedFixedSettings } from "../../config/deployed/changes/deployedStack";
 import { textAt } from "../../config/base/json";
-import { volumeProblems } from "../../config/deployed/apps/changes";
 import { clusterResources } from "../../config/deployed/state/clusterResources";
 import type { DeployedNode } from "../../config/deployed/state/nodes";
 import { deployedStackOf } from "../../config/deployed/changes/deployedSettings";
 import type { FixedSettings } from "../../config/deployed/changes/fixedSettings";
 import { listedDeployedNodes } from "../../config/deployed/changes/shapeChanges";
 import { asGuardRefusal, guarded, guardRun } from "../../config/problems/refusal";
-import { isInCode, warn } from "../../config/problems/wording";
+import { isInCode } from "../../config/problems/wording";
 import { replacedNode } from "../../config/base/pulumi/replaceRun";
 import type { Settings } from "../../config/sections/settings";
 import { deployedResources } from "../../config/base/pulumi/stackState";
 import type { HeldVersions } from "../../config/deployed/state/upgradeRun";
-import { appsInState } from "../apps/deployedApps";
-import { backupKeyProblems } from "../backup/keyRotation";
 import { rejectDriverChange } from "../deletions/csiDriver";
 import { clusterCount, ofCluster } from "../run/ofCluster";
 import { versionChange } from "../talos/versions";
 import { rejectLeavingMembers } from "./leavingMembers";
 import { rejectDuringDestruction } from "./unfinishedDestruction";
 import { rejectDuringRestore } from "./unfinishedRestore";
+import { compositionOf } from "../run/composition";
+import { platformOfSettings, platformOfState } from "../run/platform";
 
 /** The error for versions that only `hybrid upgrade` may apply to the deployed nodes of the stack file. */
 export function pendingUpgrade(
@@ -53,18 +50,16 @@ export function pendingUpgrade(
   return errors.find((error) => error !== undefined);
 }
 
-/** What the components of one cluster have told its guard. */
+/** The state of the guard of one cluster. */
 interface Guard {
-  cluster?: { readonly settings: Settings; readonly upgrade: HeldVersions | undefined };
+  upgrade?: HeldVersions | undefined;
   /** The program has called `guardChanges`. */
   hasAllSections?: true;
-  /** The class of each component, by its name. */
-  readonly components: Map<string, string>;
   /** The check that has not started yet. */
   next?: Promise<FixedSettings> | undefined;
 }
 
-const guardOf = ofCluster((): Guard => ({ components: new Map() }));
+const guardOf = ofCluster((): Guard => ({}));
 
 /** The class of the component that deploys a section. */
 const componentsBySection: Readonly<Record<string, string>> = {
@@ -75,9 +70,11 @@ const componentsBySection: Readonly<Record<string, string>> = {
 
 async function checkChanges(
   settings: Settings,
-  { cluster, components, hasAllSections }: Guard,
+  { upgrade, hasAllSections }: Guard,
 ): Promise<FixedSettings> {
-  const [stack, all] = [pulumi.getStack(), await deployedResources()];
+  const stack = pulumi.getStack();
+  const all = await deployedResources();
+  const { components } = compositionOf(settings);
   const isJudged = (section: string): boolean =>
     hasAllSections === true ||
     [...components.values()].includes(componentsBySection[section] ?? "");
@@ -96,22 +93,17 @@ async function checkChanges(
     return section === undefined || isJudged(section);
   });
   const deployed = { ...read, fixedSettings: Object.fromEntries(known) };
-  const fixedSettings = await checkedFixedSettings(settings, { resources, stack: deployed });
-  if (replacedNode() !== undefined) return fixedSettings;
-  // `guardApps` prints the details, but may hold back only the applications.
-  const paths = volumeProblems(appsInState(resources), completeAppsOf(settings), settings).map(
-    ({ path }) => `hybrid:${path}`,
+  const platform = platformOfSettings(settings) ?? platformOfState(resources);
+  const fixedSettings = await checkedFixedSettings(
+    settings,
+    { resources, stack: deployed },
+    platform,
   );
-  if (paths.length > 0) {
-    throw new pulumi.RunError(`${paths.join(", ")}: refused, so this run changes no resource`);
-  }
-  for (const problem of backupKeyProblems(settings, resources)) {
-    if (!problem.isWarning) throw new ConfigError([problem], stack);
-    await warn(formatProblem(problem, stack));
-  }
+  if (replacedNode() !== undefined) return fixedSettings;
+  await platform?.rejectDataLoss(settings, resources);
   await rejectLeavingMembers(settings, listedDeployedNodes(deployed), resources, stack);
   if (isJudged("vault")) await rejectDriverChange(settings, resources);
-  const isUpgrade = cluster?.upgrade !== undefined;
+  const isUpgrade = upgrade !== undefined;
   // `hybrid upgrade` has checked the versions that the nodes report.
   if (isUpgrade && !isInCode()) return fixedSettings;
   const error = pendingUpgrade(settings, deployed.nodes, stack, isUpgrade);
@@ -141,25 +133,12 @@ export function guardCluster(
   components: readonly string[] = [],
 ): Promise<FixedSettings> {
   const guard = guardOf(settings);
-  guard.cluster = { settings, upgrade: upgrade ?? guard.cluster?.upgrade };
-  for (const name of components) guard.components.set(name, "HybridCluster");
+  guard.upgrade = upgrade ?? guard.upgrade;
+  const composition = compositionOf(settings);
+  for (const name of components) composition.components.set(name, "HybridCluster");
+  composition.checkAgain = () => void startCheck(guard, settings);
   return startCheck(guard, settings);
 }
-
-/** Lets the guard of a cluster judge the section of one of its components. */
-export function guardComponent(
-  { type, name }: Readonly<Record<"type" | "name", string>>,
-  settings: Settings,
-): void {
-  const guard = guardOf(settings);
-  guard.components.set(name, type);
-  if (guard.cluster !== undefined) void startCheck(guard, guard.cluster.settings);
-}
-
-/** The classes of the components that a cluster has so far. */
-export const guardedComponents = (settings: Settings): readonly string[] => [
-  ...guardOf(settings).components.values(),
-];
 
 /**
  * The components guard themselves. After this call, the owner's resources also wait for the result, so a refused

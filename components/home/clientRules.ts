@@ -1,5 +1,5 @@
 import { dns, podsOf, type portRule } from "../../config/base/kubernetes/networkRules";
-import type { HomeAccess } from "../../config/model/network/homeAccess";
+import type { HomeAccess } from "../../platform/homeAccess/model";
 import { resolverRule } from "./resolver";
 
 /* Rules of network policies for the pods that use the home resolver, or that the tunnel reaches. */

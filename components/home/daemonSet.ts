@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type * as k8s from "@pulumi/kubernetes";
-import type { PlannedObject } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { containerSecurity, nonRootPod } from "../../config/base/kubernetes/containerSecurity";
 import { homeNamespace } from "../../config/model/network/homeAccess";
 import type { ClusterPlacement } from "../../config/model/nodes/placement";

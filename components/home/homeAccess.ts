@@ -7,14 +7,16 @@ import {
   serviceOf,
 } from "../../config/model/apps/external";
 import { appsIn } from "../../config/model/apps/resolved";
-import type { PlannedObject } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { internalPathsOf } from "../../config/model/apps/internalPaths";
 import { pathRoutesOf } from "../../config/model/apps/ports";
 import { frontPort } from "../../config/model/apps/apps";
-import { homeAccessOf, homeNamespace, isHomeOnly } from "../../config/model/network/homeAccess";
+import { homeNamespace, isHomeOnly } from "../../config/model/network/homeAccess";
+import { homeAccessOf } from "../../platform/homeAccess/model";
 import { placementOf } from "../../config/model/nodes/placement";
 import type { Settings } from "../../config/sections/settings";
-import { allDeclared, declarationsOf, withAppsInCode } from "../routing/declarations";
+import { allDeclared, declarationsOf } from "../routing/declarations";
+import { withAppsInCode } from "../apps/appsInCode";
 import { PlannedResource } from "../features/plannedResource";
 import { proxyObjects } from "./proxy";
 import { resolverObjects } from "./resolver";

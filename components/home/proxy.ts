@@ -2,14 +2,11 @@ import { containers } from "../../catalog/containers";
 import { images } from "../../catalog/images";
 import { resourcesOf } from "../../catalog/values";
 import { authorityOf, clusterIssuerName } from "../../config/base/kubernetes/clusterIssuer";
-import type { PlannedObject } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
 import { tcp } from "../../config/base/kubernetes/networkRules";
-import {
-  type HomeAccess,
-  homeCertificateNames,
-  homeNamespace,
-} from "../../config/model/network/homeAccess";
+import { homeCertificateNames, homeNamespace } from "../../config/model/network/homeAccess";
+import type { HomeAccess } from "../../platform/homeAccess/model";
 import { placementOf } from "../../config/model/nodes/placement";
 import type { Settings } from "../../config/sections/settings";
 import { labelsOf } from "../workloads/appNames";

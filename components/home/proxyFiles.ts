@@ -1,5 +1,5 @@
-import type { PathRoute } from "../../config/model/apps/ports";
-import type { HomeAccess } from "../../config/model/network/homeAccess";
+import type { PathRoute } from "../../config/model/network/ports";
+import type { HomeAccess } from "../../platform/homeAccess/model";
 import { routesService } from "../workloads/appNames";
 import { logEncoder } from "../inference/proxy/caddy";
 import type { CaddyRoute } from "../inference/proxy/caddyDocument";

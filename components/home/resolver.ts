@@ -1,10 +1,11 @@
 import { containers } from "../../catalog/containers";
 import { images } from "../../catalog/images";
 import { resourcesOf } from "../../catalog/values";
-import type { PlannedObject } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
 import { boundRole } from "../../config/base/kubernetes/roles";
-import { type HomeAccess, homeNamespace } from "../../config/model/network/homeAccess";
+import { homeNamespace } from "../../config/model/network/homeAccess";
+import type { HomeAccess } from "../../platform/homeAccess/model";
 import type { ClusterPlacement } from "../../config/model/nodes/placement";
 import { labelsOf } from "../workloads/appNames";
 import { homeDaemon, homeObject } from "./daemonSet";

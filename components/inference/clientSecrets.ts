@@ -2,7 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import type { CoreLogin } from "../../config/model/features/coreLogin";
-import { modelKeySecret } from "../../config/model/apps/secrets";
+import { modelKeySecret } from "../../config/model/cluster/modelKey";
 import type { Settings } from "../../config/sections/settings";
 import { operatorObject } from "../kubernetes/operatorObject";
 import {

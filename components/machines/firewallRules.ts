@@ -1,5 +1,5 @@
 import { maximumRules } from "../../config/checks/network/publishedPorts";
-import { rangeText } from "../../config/model/apps/ports";
+import { rangeText } from "../../config/model/network/ports";
 import type { Settings } from "../../config/sections/settings";
 
 /** One inbound rule of a Hetzner firewall. */

@@ -4,7 +4,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { machineVolumes } from "../../catalog/localPath";
 import { unjoinedNodes } from "../../config/base/pulumi/restoreRun";
-import { machineSharesOf } from "../../config/model/apps/shares";
+import { machineSharesOf } from "../../config/model/storage/shares";
 import {
   hcloudStorageClass,
   machineStorageClass,

@@ -1,4 +1,4 @@
-import type { PlannedObject } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { homeInterface } from "../talos/interfaces";
 import { gatewayNamespace } from "../gateway/gateway";

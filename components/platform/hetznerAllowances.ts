@@ -4,7 +4,6 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { allowanceQuota, allowanceQuotaName } from "../../config/model/storage/allowanceQuota";
-import { allowancesOf } from "../../config/model/cluster/clusterAllowances";
 import {
   type Allowance,
   allowanceKey,
@@ -17,6 +16,8 @@ import { declarationsOf } from "../routing/declarations";
 import type { Dependencies } from "../run/dependencies";
 import { resourceHook } from "../run/hooks";
 import { allowancePolicies } from "../../config/model/storage/allowanceAdmission";
+import { platformOfSettings } from "../run/platform";
+import { platformAllowances } from "../../config/model/cluster/clusterAllowances";
 
 export interface HetznerAllowancesArgs extends Dependencies {
   readonly settings: Settings;
@@ -48,7 +49,10 @@ export class HetznerAllowances extends pulumi.ComponentResource {
     const classes = hetznerClassesOf(settings);
     super(resourceType.hetznerAllowances, name, { classes }, opts);
     this.#name = name;
-    this.#allowances = [...allowancesOf(settings)];
+    this.#allowances = [
+      ...(platformOfSettings(settings)?.allowances(settings) ?? []),
+      ...platformAllowances(settings),
+    ];
 
     const listed = this.#allowances.filter(({ source }) => source !== "application");
     const keys = [...new Set(listed.map(allowanceKey))].toSorted();

@@ -13,7 +13,7 @@ import {
   shareMarks,
   shareMountPoint,
 } from "../../config/model/storage/machineShares";
-import { type Exports, machineSharesOf } from "../../config/model/apps/shares";
+import { type Exports, machineSharesOf } from "../../config/model/storage/shares";
 import { type JsonObject, objectAt } from "../../config/base/json";
 import { containerSecurity } from "../../config/base/kubernetes/containerSecurity";
 import { scriptFile } from "../../config/base/kubernetes/scriptFile";

@@ -2,8 +2,11 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { Dependencies } from "../run/dependencies";
 import { authorityOf } from "../../config/base/kubernetes/clusterIssuer";
 import { managedZones } from "../../config/model/dns/managedZones";
-import { listenerHostnames } from "../../config/model/apps/apps";
-import { hasTenants, tenantListenersOf } from "../../config/model/network/gatewayListeners";
+import {
+  hasTenants,
+  listenerHostnames,
+  tenantListenersOf,
+} from "../../config/model/network/gatewayListeners";
 import type { Settings, Site } from "../../config/sections/settings";
 import { type TopologyNode, topologyOf } from "../../config/model/nodes/topology";
 import { orRefuse } from "../../config/problems/refusal";

@@ -1,8 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { AppInCode } from "../../config/model/apps/inCode";
-import { resolvedAppsOf, withResolvedApps } from "../../config/model/apps/resolved";
 import type { Allowance } from "../../config/model/storage/allowances";
-import type { AppSettings } from "../../config/sections/app";
 import type { Settings } from "../../config/sections/settings";
 import { ofCluster } from "../run/ofCluster";
 
@@ -27,10 +24,6 @@ export interface Route {
  * writes its part immediately and reads the other parts after `allDeclared`.
  */
 export interface Declarations {
-  /** Applications that are not in the stack file. */
-  readonly apps: AppSettings[];
-  /** The same, resolved. */
-  readonly resolved: AppInCode[];
   /** Namespaces of all applications, by name. */
   readonly namespaces: Map<string, pulumi.Resource>;
   /** The secrets that other applications can ask for, by application and variable. */
@@ -55,8 +48,6 @@ export interface Declarations {
 /** The declarations of the cluster that has these settings. */
 export const declarationsOf: (settings: Pick<Settings, "gateway">) => Declarations = ofCluster(
   () => ({
-    apps: [],
-    resolved: [],
     namespaces: new Map(),
     secrets: new Map(),
     hostnames: [],
@@ -64,18 +55,6 @@ export const declarationsOf: (settings: Pick<Settings, "gateway">) => Declaratio
     addresses: [],
   }),
 );
-
-/** The settings with the applications of the stack file, and then those that the code has created so far. */
-export function withAppsInCode<Given extends Pick<Settings, "apps" | "gateway">>(
-  settings: Given,
-): Given {
-  const { apps, resolved } = declarationsOf(settings);
-  const all = [...resolvedAppsOf(settings), ...resolved].map((resolvedApp, index) => ({
-    ...resolvedApp,
-    path: `apps[${index}]`,
-  }));
-  return withResolvedApps({ ...settings, apps: [...settings.apps, ...apps] }, all);
-}
 
 /** Resolves when the program has created all applications and routes. */
 export async function allDeclared(settings: Pick<Settings, "gateway">): Promise<Declarations> {

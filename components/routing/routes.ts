@@ -1,5 +1,4 @@
-import { featureHostnames } from "../../config/model/apps/apps";
-import { tenantListenersOf } from "../../config/model/network/gatewayListeners";
+import { featureHostnames, tenantListenersOf } from "../../config/model/network/gatewayListeners";
 import type { Settings } from "../../config/sections/settings";
 import { inferenceLabels, inferenceNamespace, proxyPort } from "../inference/names";
 import { type Route, allDeclared } from "./declarations";

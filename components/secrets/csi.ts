@@ -3,7 +3,7 @@ import { charts } from "../../catalog";
 import { containers } from "../../catalog/containers";
 import { images } from "../../catalog/images";
 import { resourcesOf } from "../../catalog/values";
-import type { PlannedObject } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { containerSecurity } from "../../config/base/kubernetes/containerSecurity";
 import { boundRole } from "../../config/base/kubernetes/roles";
 import { PlannedResource } from "../features/plannedResource";

@@ -3,11 +3,11 @@ import * as pulumi from "@pulumi/pulumi";
 import { topologyOf } from "../../config/model/nodes/topology";
 import { etcdBackupNamespace, etcdBackupRole } from "../etcd/names";
 import { snapshotNames, snapshotSpec, snapshotStatement, usesDerivedKey } from "../etcd/snapshots";
-import { backupKeysOf, type InCluster, joinCluster } from "./inCluster";
-import type { HybridCluster } from "../hybridCluster";
+import { backupKeysOf, clusterOf, dependenciesOf, type InCluster, joinCluster } from "./inCluster";
 import { bucketSecretKeys } from "../uploads/bucketUpload";
 import { operatorObject } from "../kubernetes/operatorObject";
 import { createRecipient } from "../uploads/sealBackup";
+import { orRefuse } from "../../config/problems/refusal";
 
 /**
  * Uploads encrypted etcd snapshots to a bucket on a schedule. Creates nothing unless
@@ -17,14 +17,18 @@ export class EtcdSnapshots extends pulumi.ComponentResource {
   /** Description of the backups for the stack output. */
   public readonly backups: string;
 
-  public constructor(name: string, args: InCluster, options?: pulumi.ComponentResourceOptions) {
-    const read = (cluster: HybridCluster) =>
-      backupKeysOf(cluster, cluster.settings.cluster.etcd.snapshots);
-    const component = { type: "EtcdSnapshots", name, read };
-    const { needs: backupKeys, dependsOn, opts } = joinCluster(component, args, options);
-    const { settings, auth } = args.cluster;
+  public constructor(name: string, args: InCluster, opts?: pulumi.ComponentResourceOptions) {
+    const cluster = clusterOf("EtcdSnapshots", args);
+    const joined = joinCluster({ type: "EtcdSnapshots", name }, cluster, opts);
+    super(
+      "hybrid:cluster:EtcdSnapshots",
+      name,
+      { talosVersion: cluster.settings.cluster.talosVersion },
+      joined,
+    );
+    const { settings, auth } = cluster;
     const { talosVersion, etcd } = settings.cluster;
-    super("hybrid:cluster:EtcdSnapshots", name, { talosVersion }, opts);
+    const backupKeys = orRefuse(() => backupKeysOf(cluster, etcd.snapshots));
     const child = { parent: this };
     if (etcd.snapshots !== undefined && backupKeys !== undefined) {
       const namespace = new k8s.core.v1.Namespace(
@@ -35,7 +39,7 @@ export class EtcdSnapshots extends pulumi.ComponentResource {
             labels: { "pod-security.kubernetes.io/enforce": "restricted" },
           },
         },
-        { ...child, dependsOn: [...dependsOn] },
+        { ...child, dependsOn: [...dependenciesOf(args)] },
       );
       const inNamespace = { ...child, dependsOn: [namespace] };
       new k8s.networking.v1.NetworkPolicy(

@@ -2,9 +2,9 @@ import type * as pulumi from "@pulumi/pulumi";
 import { editFix } from "../../config/problems/fix";
 import { orRefuse } from "../../config/problems/refusal";
 import { type BackupSecretKey, backupSecretKeys } from "../../config/base/secrets/coreSecrets";
-import { throwProblems } from "../../config/settingsInCode";
-import { componentOptions } from "../cluster/defaults";
-import { guardComponent } from "../guards/changeGuard";
+import { throwProblems } from "../../config/problems/inCode";
+import { componentOptions } from "../cluster/options";
+import { guardComponent } from "../run/composition";
 import type { HybridCluster } from "../hybridCluster";
 import { requireArguments } from "../run/arguments";
 
@@ -32,38 +32,29 @@ export function requireSetting<Value>(path: string, value: Value | undefined, ty
   return value as Value;
 }
 
-interface Component<Needs> {
-  readonly type: string;
-  readonly name: string;
-  /** Reads what it needs of the cluster. An error refuses the run, also if the program catches it. */
-  readonly read: (cluster: HybridCluster) => Needs;
-}
-
-interface Joined<Needs> {
-  readonly needs: Needs;
-  /** Those of the arguments, after the cluster's platform. */
-  readonly dependsOn: readonly pulumi.Resource[];
-  /** With the cluster's provider and its `helmValues`. They wait for the guard of the cluster. */
-  readonly opts: pulumi.ComponentResourceOptions;
-}
-
-/** Tells the guard of a cluster about one of its components. */
-export const joinCluster = <Needs>(
-  { type, name, read }: Component<Needs>,
-  args: InCluster,
-  opts: pulumi.ComponentResourceOptions | undefined,
-): Joined<Needs> =>
+/** @throws RunError without that argument. It refuses the run, also if the program catches it */
+export const clusterOf = (type: string, args: InCluster): HybridCluster =>
   orRefuse(() => {
     requireArguments(type, args, ["cluster"]);
-    const { cluster, dependsOn = [] } = args;
-    const needs = read(cluster);
-    guardComponent({ type, name }, cluster.settings);
-    return {
-      needs,
-      dependsOn: [...cluster.platform, ...dependsOn],
-      opts: componentOptions(
-        { provider: cluster.kubernetes, ...opts },
-        cluster.settings.helmValues,
-      ),
-    };
+    return args.cluster;
   });
+
+/**
+ * Tells the guard of a cluster about one of its components.
+ *
+ * @returns its options, with the cluster's provider and `helmValues`. They wait for the guard
+ */
+export function joinCluster(
+  component: Readonly<Record<"type" | "name", string>>,
+  { settings, kubernetes }: HybridCluster,
+  opts: pulumi.ComponentResourceOptions | undefined,
+): pulumi.ComponentResourceOptions {
+  guardComponent(component, settings);
+  return componentOptions({ provider: kubernetes, ...opts }, settings.helmValues);
+}
+
+/** What the resources of a component wait for. */
+export const dependenciesOf = ({
+  cluster,
+  dependsOn = [],
+}: InCluster): readonly pulumi.Resource[] => [...cluster.platform, ...dependsOn];

@@ -9,7 +9,14 @@ import { providerDnsValues, providerSecret } from "../dns/provider";
 import { installChart } from "../helm/charts";
 import type { HybridCluster } from "../hybridCluster";
 import { openDigest } from "../workloads/configHash";
-import { type InCluster, joinCluster, requireSetting } from "./inCluster";
+import {
+  clusterOf,
+  dependenciesOf,
+  type InCluster,
+  joinCluster,
+  requireSetting,
+} from "./inCluster";
+import { orRefuse } from "../../config/problems/refusal";
 
 async function defaultOwnerIdOf({ settings, auth }: HybridCluster): Promise<pulumi.Output<string>> {
   const resources = Object.entries(await deployedResources()).map(([urn, resource]) => ({
@@ -27,16 +34,21 @@ async function defaultOwnerIdOf({ settings, auth }: HybridCluster): Promise<pulu
 /** ExternalDNS for the zones at a DNS provider, and the secret that it shares with cert-manager. */
 export class ProviderDns extends pulumi.ComponentResource {
   /** @param args a cluster with `dns.provider` */
-  public constructor(name: string, args: InCluster, options?: pulumi.ComponentResourceOptions) {
-    const read = (cluster: HybridCluster) => ({
-      provider: requireSetting("dns.provider", cluster.settings.dns.provider, "ProviderDns"),
+  public constructor(name: string, args: InCluster, opts?: pulumi.ComponentResourceOptions) {
+    const cluster = clusterOf("ProviderDns", args);
+    const joined = joinCluster({ type: "ProviderDns", name }, cluster, opts);
+    super(
+      "hybrid:dns:ProviderDns",
+      name,
+      { zoneNames: cluster.settings.dns.provider?.zones },
+      joined,
+    );
+    const { settings } = cluster;
+    const { provider, dnsToken } = orRefuse(() => ({
+      provider: requireSetting("dns.provider", settings.dns.provider, "ProviderDns"),
       ...cluster.secrets(["dnsToken"]),
-    });
-    const component = { type: "ProviderDns", name, read };
-    const { needs, dependsOn, opts } = joinCluster(component, args, options);
-    const { provider, dnsToken } = needs;
-    const { settings } = args.cluster;
-    super("hybrid:dns:ProviderDns", name, { zoneNames: provider.zones }, opts);
+    }));
+    const dependsOn = dependenciesOf(args);
 
     const chart = charts.providerExternalDns;
     // A secret from a file ends with a line break.
@@ -49,7 +61,7 @@ export class ProviderDns extends pulumi.ComponentResource {
       },
       { parent: this, dependsOn: [...dependsOn] },
     );
-    const ownerId = provider.ownerId ?? pulumi.output(defaultOwnerIdOf(args.cluster));
+    const ownerId = provider.ownerId ?? pulumi.output(defaultOwnerIdOf(cluster));
     installChart(name, chart, providerDnsValues(settings, provider, ownerId, openDigest(token)), {
       parent: this,
       dependsOn: [...dependsOn, secret],

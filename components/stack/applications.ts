@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { projectDirectory } from "../../config/base/root";
 import { smtpPasswordKey } from "../../config/base/secrets/coreSecrets";
-import { fullKey } from "../../config/file/stackKeys";
+import { fullKey } from "../../config/file/configKeys";
 import type { Secrets } from "../../config/load";
 import type { ResolvedApp } from "../../config/model/apps/app";
 import { isExternal } from "../../config/model/apps/external";
@@ -15,10 +15,10 @@ import { type RegistryCredentials, registryCredentials } from "../apps/registry"
 import type { EnabledFeatures } from "../features/createFeatures";
 import { withHelmValues } from "../helm/charts";
 import { homeAccess } from "../home/homeAccess";
-import type { VendorProviders } from "../machines/vendorProviders";
 import { allDeclared } from "../routing/declarations";
 import { type CustomContext, runCustom } from "./custom";
-import type { Services, Stack } from "./services";
+import type { Foundation, Services } from "./services";
+import type { Stack } from "./load";
 
 /** What the applications add to the stack outputs. */
 export interface Applications {
@@ -29,16 +29,11 @@ export interface Applications {
   readonly custom: unknown;
 }
 
-/**
- * Creates the applications of the stack file, and runs `custom/index.ts`, which can add others.
- *
- * @param takeBackups runs before an application changes
- */
+/** Creates the applications of the stack file, and runs `custom/index.ts`, which can add others. */
 export function createApplications(
-  { settings, secrets, cluster }: Stack,
+  { settings, secrets, cluster, providers }: Stack,
+  { takeBackups }: Foundation,
   { vault, features, featureSecrets, backupServer }: Services,
-  providers: VendorProviders,
-  takeBackups: () => Promise<void>,
 ): Applications {
   const { name } = settings.cluster;
   const afterVaultAnd = (others: readonly pulumi.Resource[]): CustomContext["inCluster"] => ({

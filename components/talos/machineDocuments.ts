@@ -2,7 +2,7 @@ import { ownValue } from "../../config/base/values";
 import { patchesFor } from "../../config/model/nodes/patches";
 import type { NodeSettings, Settings } from "../../config/sections/settings";
 import type { MtuChain } from "../../config/model/network/mtuChain";
-import { nodeMirrors } from "../../config/model/apps/readyMade";
+import { nodeMirrors } from "../../config/model/nodes/mirrors";
 import { type ClusterPatch, clusterPatch } from "./cluster";
 import {
   interfaceDocuments,

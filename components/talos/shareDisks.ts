@@ -1,5 +1,5 @@
 import { diskVolumeName } from "../../config/model/storage/machineShares";
-import { type Exports, machineSharesOf } from "../../config/model/apps/shares";
+import { type Exports, machineSharesOf } from "../../config/model/storage/shares";
 import type { NodeSettings } from "../../config/sections/settings";
 import type { TypedDocument } from "./document";
 

@@ -9,7 +9,8 @@ import {
   type KubernetesPart,
   kubernetesParts,
 } from "../../config/deployed/state/upgradeRun";
-import { minorDistance, tagOf, versionObstacle } from "../../config/base/versions";
+import { minorDistance, tagOf } from "../../config/base/versions";
+import { versionObstacle } from "../../catalog/talosVersions";
 import { keyName } from "../../config/problems/wording";
 
 /** Where a machine config has the images of each part of Kubernetes. */

@@ -5,9 +5,9 @@ import { stackSchemaOf } from "../sections/stackSchema";
 import { editFix } from "../problems/fix";
 import { formatValue, type Problem } from "../problems/problem";
 import { schemaAt } from "../sections/values/schemaTree";
-import { holdsAppSecrets, isEncrypted } from "../base/secrets/coreSecrets";
-import { shortKey } from "./stackKeys";
-import type { ParsedStackFile } from "./parsedStackFile";
+import { holdsAppSecrets } from "../base/secrets/coreSecrets";
+import { leafPaths, shortKey } from "./configKeys";
+import type { ParsedStackFile } from "../../platform/stackFile/parsedStackFile";
 import { type Finding, keyProblem, unquotedProblem } from "./unquotedValues";
 import { parseYaml, type Path, pathOf } from "./yamlText";
 
@@ -21,14 +21,6 @@ export function isUnquoted(node: unknown): node is Scalar {
   if (node.tag === undefined) return node.type === Scalar.PLAIN;
   const tag = coreTag(node);
   return tag === "int" || tag === "float" || tag === "timestamp";
-}
-
-/** Paths of all scalars and encrypted values below a value. */
-export function leafPaths(value: unknown, path: Path = []): readonly Path[] {
-  const isCollection = typeof value === "object" && value !== null;
-  if (!isCollection || isEncrypted(value)) return [path];
-  const entries = Array.isArray(value) ? [...value.entries()] : Object.entries(value);
-  return entries.flatMap(([key, below]) => leafPaths(below, [...path, key]));
 }
 
 /** YAML reads a leading `!` as a tag, which the engine drops. */

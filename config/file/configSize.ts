@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { holdsAppSecrets, isEncrypted } from "../base/secrets/coreSecrets";
-import { shortKey } from "./stackKeys";
+import { shortKey } from "./configKeys";
 import { valueAt } from "../base/values";
 import { formatCount } from "./yamlLimits";
 import type { Path } from "./yamlText";

@@ -7,14 +7,14 @@ import type { Problem } from "../problems/problem";
 import { type DecryptedConfig, decryptedConfigSync } from "../base/pulumi/cli";
 import { PulumiError } from "../base/pulumi/error";
 import { isEncrypted } from "../base/secrets/coreSecrets";
-import { fullKey, shortKey } from "./stackKeys";
-import { parseSection, parseStackFile } from "./stackText";
-import { leafPaths } from "./changedValues";
-import type { ParsedStackFile } from "./parsedStackFile";
+import { fullKey, leafPaths, parseSection } from "./configKeys";
+import { parseStackFile } from "./stackText";
+import type { ParsedStackFile } from "../../platform/stackFile/parsedStackFile";
 import { valueAtPath } from "../base/values";
 import type { Path } from "./yamlText";
 import { noteDecrypted } from "../problems/decrypted";
 import { dummySetting, noteEncrypted } from "../base/secrets/encryptedValues";
+import { isPassedOn, noteSecrets } from "./secretSettings";
 
 /** Paths of the settings that `pulumi config set --secret` has encrypted. */
 export const encryptedPaths = ({ sections, features }: ParsedStackFile): readonly Path[] =>
@@ -22,12 +22,6 @@ export const encryptedPaths = ({ sections, features }: ParsedStackFile): readonl
     (path) =>
       String(path[0]) in stackSchemaOf(features).sections.shape &&
       isEncrypted(valueAtPath(sections, path)),
-  );
-
-/** Values that the program only passes on. They stay secret, and only a deployment decrypts them. */
-export const isPassedOn = (path: Path): boolean =>
-  /^(helmValues|talosPatches|apps\[.*\.(env|files|templates|args|command|healthCommand))[.[]/.test(
-    z.core.toDotPath(path),
   );
 
 /** The other settings decide on resources, their names and the guards, so their encryption ends at the stack file. */
@@ -81,14 +75,7 @@ export function noteOtherSecrets(
   const shown = (file === undefined ? [] : encryptedPaths(file))
     .filter((path) => path.length > 1)
     .map(([section]) => fullKey(String(section)));
-  const noteBelow = (value: unknown, path: Path): void => {
-    for (const leaf of leafPaths(value))
-      if (isPassedOn([...path, ...leaf])) noteEncrypted(valueAtPath(value, leaf));
-  };
-  for (const [key, text] of Object.entries(secrets)) {
-    if (!key.startsWith(fullKey(""))) noteEncrypted([text, parseSection(text)]);
-    else if (!shown.includes(key)) noteBelow(parseSection(text), [shortKey(key)]);
-  }
+  noteSecrets(secrets, shown);
 }
 
 /** The decrypted configuration; empty, after a warning, if the engine cannot decrypt it. */

@@ -2,7 +2,7 @@ import { isCollection, isScalar, type Node, type Scalar, visit } from "yaml";
 import { labelOf } from "./configSize";
 import { formatValue } from "../problems/problem";
 import { holdsAppSecrets } from "../base/secrets/coreSecrets";
-import { shortKey } from "./stackKeys";
+import { shortKey } from "./configKeys";
 import { keyProblem } from "./unquotedValues";
 import { maximumErrors, type Path, pathOf, type YamlText } from "./yamlText";
 

@@ -1,19 +1,16 @@
-import type { Features } from "../model/features/feature";
 import type { Problem } from "../problems/problem";
 import type { Path, YamlText } from "./yamlText";
 
 export type Entries = Readonly<Record<string, unknown>>;
 
-/** The parsed text of a stack file. */
-export interface ParsedStackFile {
+/** The parsed text of a stack file, in which a message finds the line of a setting. */
+export interface StackDocument {
   /** Values as the Pulumi engine reads them, by full key such as `hybrid:dns`. */
   readonly config: Entries;
   /** The project's values without its secrets, by short key such as `dns`. */
   readonly sections: Entries;
   /** Values that the engine reads differently from what is written, ignored keys, and unencrypted secrets. */
   readonly problems: readonly Problem[];
-  /** The features whose sections and secrets the file can have. */
-  readonly features?: Features | undefined;
   readonly text: string;
   readonly yaml: YamlText;
   /** Converts the path of a setting, such as `["dns", "zones"]`, to its path in the document. */

@@ -4,7 +4,7 @@ import type { Features } from "../model/features/feature";
 import { FixableError, fixOfError, problemOfError } from "../base/fixableError";
 import { stackNames } from "../base/pulumi/stackNames";
 import { parseStackFile } from "./stackText";
-import type { ParsedStackFile } from "./parsedStackFile";
+import type { ParsedStackFile } from "../../platform/stackFile/parsedStackFile";
 import { sizeError } from "./yamlLimits";
 import { decodeText } from "../base/text";
 

@@ -1,28 +1,16 @@
 import type { z } from "zod";
 import type { Features } from "../model/features/feature";
-import { type StackSchema, stackSchemaOf } from "../sections/stackSchema";
+import { settingsSchema, type StackSchema, stackSchemaOf } from "../sections/stackSchema";
 import { editFix, secretFix } from "../problems/fix";
 import { nearest } from "../base/nearest";
 import type { Problem } from "../problems/problem";
-import { settingsSchema } from "../sections/settings";
 import { knownKeys } from "../sections/values/schemaTree";
-import { allSecretKeys, isEncrypted, secretKeys } from "../base/secrets/coreSecrets";
+import { isEncrypted, secretKeys } from "../base/secrets/coreSecrets";
 import { isRecord, ownValue, valueAt } from "../base/values";
 import type { YamlText } from "./yamlText";
+import { fullKey, namespace, shortKey } from "./configKeys";
 
 type Entries = Readonly<Record<string, unknown>>;
-
-/** Namespace of the project's configuration keys. */
-export const namespace = "hybrid";
-
-/** The engine adds the project's namespace to a key without one. */
-export const fullKey = (key: string): string => (key.includes(":") ? key : `${namespace}:${key}`);
-
-/** A key without the project's namespace. */
-export const shortKey = (key: string): string => key.replace(/^hybrid:/, "");
-
-/** The keys of the core in the project's namespace. */
-export const ownKeys: readonly string[] = [...Object.keys(settingsSchema.shape), ...allSecretKeys];
 
 const topLevelKeys = ["config", "encryptionsalt", "encryptedkey", "secretsprovider", "environment"];
 

@@ -13,20 +13,15 @@ import { coreTag, engineSyntaxErrors } from "./engineSyntax";
 import type { Features } from "../model/features/feature";
 import { stackSchemaOf, smallestSection } from "../sections/stackSchema";
 import { editFix, textFix } from "../problems/fix";
-import type { Entries, ParsedStackFile } from "./parsedStackFile";
+import type { Entries } from "./parsedStackFile";
 import type { Problem } from "../problems/problem";
-import {
-  clearSecretProblems,
-  fullKey,
-  namespace,
-  namespaceProblems,
-  shortKey,
-  topLevelProblems,
-} from "./stackKeys";
+import { clearSecretProblems, namespaceProblems, topLevelProblems } from "./stackKeys";
+import { fullKey, namespace, parseSection, shortKey } from "./configKeys";
 import { engineNumber, engineTimestamp } from "./unquotedValues";
 import { isRecord } from "../base/values";
 import { formatCount } from "./yamlLimits";
 import { parseYaml, type Path, type YamlText } from "./yamlText";
+import type { ParsedStackFile } from "../../platform/stackFile/parsedStackFile";
 
 /** The value of a document, with unquoted numbers and dates as the engine reads them. */
 function engineValue({ document }: YamlText): unknown {
@@ -128,15 +123,4 @@ export function parseStackFile(text: string, features?: Features): ParsedStackFi
     ...clearSecretProblems(config, sections["apps"], features),
   ];
   return { ...file, problems };
-}
-
-/** Parses a section, which may be JSON text. An empty section counts as absent. */
-export function parseSection(value: unknown): unknown {
-  if (value === null || value === "") return undefined;
-  if (typeof value !== "string") return value;
-  try {
-    return JSON.parse(value);
-  } catch {
-    return value;
-  }
 }

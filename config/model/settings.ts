@@ -1,17 +1,27 @@
-import { valueAt } from "../base/values";
 import { withAbsentHome } from "../sections/absentKeys";
 import type { CoreSettings, Settings } from "../sections/settings";
 import { extendBy, inOrderOfFeatures, resolveApps } from "./apps/resolve";
 import { resolvedAppsOf, withResolvedApps } from "./apps/resolved";
-import { withBackupSettings } from "./backups/destination";
-import { type EnabledFeature, withSections } from "./features/enabled";
+import {
+  type EnabledFeature,
+  enabledFeatures,
+  missingNeeds,
+  ownProblems,
+  withSections,
+} from "./features/enabled";
 import type { Features } from "./features/feature";
 import { plansOf } from "./features/plans";
-import { hasSite } from "./nodes/topology";
+import type { PartialSettings } from "../checks/common/check";
+import { judgeFindings, type Judging } from "../checks/common/judgeFindings";
+import { isError, type Problem } from "../problems/problem";
+import type { Planned, Platform } from "../platform";
+import { featureHelmValues } from "../../platform/settings/checks/featureHelmValues";
+import { unreadMetrics } from "../checks/input/unreadKeys";
+import { rememberFeatures } from "./apps/inCode";
+import { withValidApps } from "./apps/validEntries";
 
 interface Derived<Result> {
   readonly settings: Result;
-  /** What extensions and plans have thrown. They may rely on the checks, which run after them. */
   readonly failures: readonly unknown[];
 }
 
@@ -24,23 +34,11 @@ function attempt<Result>(failures: unknown[], run: () => readonly Result[]): rea
   }
 }
 
-/**
- * Without the internet, a node that reboots finds no KubeSpan peers. In one LAN it can reach them without the
- * tunnel.
- */
-function withShapeDefaults(core: CoreSettings, written: unknown): CoreSettings {
-  const isSet = valueAt(written, "cluster", "allowDownPeerBypass") !== undefined;
-  if (isSet || hasSite(core, "vps")) return core;
-  return { ...core, cluster: { ...core.cluster, allowDownPeerBypass: true } };
-}
-
-/** Adds the defaults that depend on other settings, and resolves each application. */
-export function resolveSettings(
-  parsed: CoreSettings,
-  written: unknown,
+/** Resolves each application. */
+function resolveSettings(
+  core: CoreSettings,
   enabled: readonly EnabledFeature[],
 ): Derived<CoreSettings> {
-  const core = withBackupSettings(withShapeDefaults(parsed, written));
   let entries: CoreSettings["apps"] | undefined;
   const extend = extendBy(withSections(enabled), {
     ...withAbsentHome(core),
@@ -55,7 +53,7 @@ export function resolveSettings(
 }
 
 /** Adds the plans of the features whose own checks have passed. */
-export function planSettings(
+function planSettings(
   resolved: Derived<CoreSettings>,
   accepted: readonly EnabledFeature[],
   features?: Features,
@@ -66,4 +64,63 @@ export function planSettings(
   const planned: Settings = plans.length > 0 ? { ...core, features: plans } : core;
   const apps = resolvedAppsOf(core).map((app) => inOrderOfFeatures(app, planned));
   return { settings: withResolvedApps(planned, apps), failures };
+}
+
+/** The problems that the own check of each enabled feature finds. */
+const checkFeatures = (
+  enabled: readonly EnabledFeature[],
+  valid: PartialSettings,
+  judging: Judging,
+): readonly (readonly Problem[])[] =>
+  enabled.map((feature) => judgeFindings(ownProblems(feature, valid, enabled), judging));
+
+const warningsOfPlans = (
+  { features = [] }: PartialSettings,
+  judging: Judging,
+): readonly Problem[] =>
+  features
+    .flatMap(({ plan }) => plan.warnings ?? [])
+    .flatMap((problem) =>
+      problem.finding ? judgeFindings([problem], judging) : [{ ...problem, isWarning: true }],
+    );
+
+/** The platform's part of a validation, with a list of features. */
+export function planning(features: Features | undefined): Pick<Platform, "plan" | "checkParts"> {
+  const withProblems = <Result extends PartialSettings>(
+    { settings, failures }: Derived<Result>,
+    enabled: readonly EnabledFeature[],
+    ofSections: readonly Problem[],
+    judging: Judging,
+  ): Planned<Result> => ({
+    settings,
+    failures,
+    hasLogin: enabled.some(({ key }) => key === "login"),
+    ofFeatureSettings: [
+      ...featureHelmValues(settings, enabled, features),
+      ...(enabled.some(({ feature }) => feature.scrapesApps) ? [] : unreadMetrics(settings)),
+    ],
+    ofFeatures: [
+      ...missingNeeds(enabled, features),
+      ...ofSections,
+      ...warningsOfPlans(settings, judging),
+    ],
+  });
+  return {
+    plan: (core, input, judging) => {
+      const enabled = enabledFeatures(input, features);
+      const resolved = resolveSettings(core, enabled);
+      const own = checkFeatures(enabled, resolved.settings, judging);
+      // A feature gets a plan only if its section has passed its own check.
+      const accepted = enabled.filter((_, index) => !own[index]?.some(isError));
+      const planned = planSettings(resolved, accepted, features);
+      if (features !== undefined) rememberFeatures(planned.settings, features);
+      return withProblems(planned, enabled, own.flat(), judging);
+    },
+    checkParts: (parts, input, judging) => {
+      const enabled = enabledFeatures(input, features);
+      const settings = withValidApps(parts, features);
+      const own = checkFeatures(enabled, settings, judging);
+      return withProblems({ settings, failures: [] }, enabled, own.flat(), judging);
+    },
+  };
 }

@@ -3,9 +3,9 @@ import { findingLines } from "./finding";
 import type { Change, Remedy } from "./fix";
 import { printedEdit, printedFix, printsCommand } from "./printedFix";
 import type { Problem } from "./problem";
-import type { ParsedStackFile } from "../file/parsedStackFile";
 import { isInCode, keyName } from "./wording";
 import { isDecrypted, secretMask, withoutDecrypted } from "./decrypted";
+import type { StackDocument } from "../file/parsedStackFile";
 
 function encryptedSettingCommand(path: string, stack: string | undefined): string {
   const inStack = stack ? ` --stack ${stack}` : "";
@@ -16,7 +16,7 @@ function encryptedSettingCommand(path: string, stack: string | undefined): strin
 export function formatProblem(
   problem: Problem,
   stack?: string,
-  file?: ParsedStackFile,
+  file?: StackDocument,
   asEdit = false,
 ): string {
   const label = problem.label ?? keyName(problem.path);
@@ -61,10 +61,7 @@ function mayMoveEntries(problem: Problem): boolean {
 }
 
 /** Whether a printed command would rewrite a value that the engine has misread. */
-function risksMisreadValue(
-  problems: readonly Problem[],
-  file: ParsedStackFile | undefined,
-): boolean {
+function risksMisreadValue(problems: readonly Problem[], file: StackDocument | undefined): boolean {
   const hasMisreadValue = problems.some(({ isMisread }) => isMisread);
   return hasMisreadValue && problems.some((problem) => printsCommand(problem.remedy, file));
 }
@@ -76,7 +73,7 @@ function headingOf(problemCount: number, stack: string | undefined): string {
   return `${fileName} has ${count}:`;
 }
 
-function reportOf(problems: readonly Problem[], stack?: string, file?: ParsedStackFile): string {
+function reportOf(problems: readonly Problem[], stack?: string, file?: StackDocument): string {
   // After a fix that moves entries, the index in a command would name another entry.
   const asEdits = file !== undefined && problems.length > 1 && problems.some(mayMoveEntries);
   const lines = [headingOf(problems.length, stack)];
@@ -95,7 +92,7 @@ export class ConfigError extends RunError {
    * @param stack name of the stack; if absent, the commands change the selected stack
    * @param file for the lines of edits
    */
-  public constructor(problems: readonly Problem[], stack?: string, file?: ParsedStackFile) {
+  public constructor(problems: readonly Problem[], stack?: string, file?: StackDocument) {
     super(reportOf(problems, stack, file));
     this.name = "ConfigError";
     this.problems = problems;

@@ -2,25 +2,25 @@ import { isCollection, isScalar, isSeq } from "yaml";
 import { type Change, changeCommand, type Remedy, remedyText } from "./fix";
 import { isError, parsePath, type Problem } from "./problem";
 import { isEncrypted } from "../base/secrets/coreSecrets";
-import type { ParsedStackFile } from "../file/parsedStackFile";
 import { isInCode, keyName } from "./wording";
+import type { StackDocument } from "../file/parsedStackFile";
 
 type Keys = ReturnType<typeof parsePath>;
 
-const nodeAt = (file: ParsedStackFile, keys: Keys): unknown =>
+const nodeAt = (file: StackDocument, keys: Keys): unknown =>
   file.yaml.nodeAt(file.documentPath(keys));
 
 /** Whether the file shows that its stack exists. Render, preview and lab work without `pulumi stack init`. */
-const hasStack = ({ yaml, config }: ParsedStackFile): boolean =>
+const hasStack = ({ yaml, config }: StackDocument): boolean =>
   ["encryptionsalt", "secretsprovider"].some((key) => yaml.nodeAt([key]) !== undefined) ||
   Object.values(config).some(isEncrypted);
 
 /** `pulumi config` writes all values again as it has read them: 02101 becomes 1089. */
-const hasErrorInText = ({ problems }: ParsedStackFile): boolean =>
+const hasErrorInText = ({ problems }: StackDocument): boolean =>
   problems.filter(isError).some(({ line }) => line !== undefined);
 
 /** `pulumi config` cannot change a part of JSON text, or of a value that only `cleanForm` makes a list or a map. */
-const isReachable = (keys: Keys, file: ParsedStackFile): boolean =>
+const isReachable = (keys: Keys, file: StackDocument): boolean =>
   keys.slice(1).every((key, index) => {
     const parent = nodeAt(file, keys.slice(0, index + 1));
     if (parent === undefined) return true;
@@ -31,7 +31,7 @@ const isReachable = (keys: Keys, file: ParsedStackFile): boolean =>
 const isWrittenAsText = (node: unknown): boolean => isScalar(node) && node.type !== "PLAIN";
 
 /** Whether `pulumi config` makes a change correctly, and leaves the rest of the file as it is. */
-function commandWorks({ path, value }: Change, file: ParsedStackFile): boolean {
+function commandWorks({ path, value }: Change, file: StackDocument): boolean {
   const keys = parsePath(path);
   if (!hasStack(file) || hasErrorInText(file) || !isReachable(keys, file)) return false;
   // Later entries of a list would get other comments, and other indices than the next fix names.
@@ -41,7 +41,7 @@ function commandWorks({ path, value }: Change, file: ParsedStackFile): boolean {
 }
 
 /** Whether a remedy is printed as a `pulumi config` command. */
-export function printsCommand(remedy: Remedy, file?: ParsedStackFile): boolean {
+export function printsCommand(remedy: Remedy, file?: StackDocument): boolean {
   if (remedy.kind !== "changes") return remedy.kind === "secret";
   return file === undefined || remedy.changes.every((change) => commandWorks(change, file));
 }
@@ -87,7 +87,7 @@ export function fixInCode(remedy: Remedy, nameOf: (path: string) => string = key
 }
 
 /** The path of the list to which a change appends an entry. Undefined for any other change. */
-function extendedList({ path }: Change, file: ParsedStackFile | undefined): string | undefined {
+function extendedList({ path }: Change, file: StackDocument | undefined): string | undefined {
   const [, list, index] = /(.*)\[(\d+)\]$/.exec(path) ?? [];
   if (list === undefined || file === undefined) return undefined;
   const node = nodeAt(file, parsePath(list));
@@ -98,7 +98,7 @@ function extendedList({ path }: Change, file: ParsedStackFile | undefined): stri
 export function printedEdit(
   problem: Problem,
   stack?: string,
-  file?: ParsedStackFile,
+  file?: StackDocument,
 ): string | undefined {
   const fileName = stack === undefined ? "the stack file" : `Pulumi.${stack}.yaml`;
   const placeOf = (path: string): string => {
@@ -120,7 +120,7 @@ export function printedEdit(
 }
 
 /** The fix of a problem in one stack: a command that names the stack, or an edit that names file and line. */
-export function printedFix(problem: Problem, stack?: string, file?: ParsedStackFile): string {
+export function printedFix(problem: Problem, stack?: string, file?: StackDocument): string {
   const { remedy } = problem;
   if (file === undefined && isInCode()) return fixInCode(remedy);
   if (printsCommand(remedy, file)) return remedyText(remedy, stack);

@@ -553,3 +553,7 @@ export type WrittenApp = Written<AppInput> & {
   readonly sendsEvents?: unknown;
 };
 export type AppSettings = z.infer<typeof appSchema>;
+
+/** @param app the schema of an entry, which features extend */
+export const appsSchema = (app: typeof appSchema) =>
+  z.array(app).default([]).describe("Applications of your own (docs/applications/apps.md).");

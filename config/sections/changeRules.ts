@@ -1,7 +1,7 @@
 /*
  * The rule of each key of the stack file for its change on a running cluster. The program takes its refusals
  * from this table, and the configuration reference prints it. A key that is no map needs a row.
- * The rows of a feature are in its `changes`.
+ * The platform has the rows of its sections, and a feature has its own in `changes`.
  */
 
 /** A change that the program rejects before it changes a resource. */
@@ -22,7 +22,7 @@ export interface ChangeRule {
   readonly refusal?: Refusal;
 }
 
-const inPlace = { kind: "in place" } as const;
+export const inPlace = { kind: "in place" } as const;
 const nodeByNode = { kind: "node by node" } as const;
 const recordsStay = { ...inPlace, note: "The records in a former zone stay." } as const;
 const upgrade = { kind: "upgrade" } as const;
@@ -46,8 +46,6 @@ const otherNode =
   "prepare the removal of the node (docs/runbooks/replace-nodes.md#remove-a-node, steps 1 to 4), then give the node the new value and another name; a VM also needs another `vmId` and `address`";
 const otherCluster =
   "create another cluster, and move the data there (docs/runbooks/leave.md#export)";
-const moveAppVolumes =
-  "back up the volumes, and restore them into new ones (docs/applications/apps.md#move-or-shrink-volumes)";
 const largerLocalVolume =
   "keep the value; the volume can fill `localPathGiB` of its node, which `hybrid replace-node` changes";
 
@@ -118,7 +116,7 @@ const oldBackupsStay = { ...inPlace, note: "Existing backups stay in the old pla
 const restartsModels = { ...inPlace, note: "Restarts the model server." };
 
 /** The keys of `bucket.ts` below a path. */
-const bucket = (path: string): Readonly<Record<string, ChangeRule>> => ({
+export const bucketRules = (path: string): Readonly<Record<string, ChangeRule>> => ({
   [`${path}.bucket`]: oldBackupsStay,
   [`${path}.endpoint`]: oldBackupsStay,
   [`${path}.region`]: inPlace,
@@ -179,7 +177,7 @@ const rules = {
   },
   "cluster.etcd.heartbeatMilliseconds": atEtcdStart,
   "cluster.etcd.electionMilliseconds": atEtcdStart,
-  ...bucket("cluster.etcd.snapshots"),
+  ...bucketRules("cluster.etcd.snapshots"),
   "cluster.etcd.snapshots.recipients": { ...inPlace, note: "Old snapshots need the old keys." },
   "cluster.gate.timeoutSeconds": inPlace,
   "cluster.gate.pollSeconds": inPlace,
@@ -401,7 +399,7 @@ const rules = {
     otherCluster,
   ),
   "dns.externalDns.intervalSeconds": inPlace,
-  ...bucket("dns.backup"),
+  ...bucketRules("dns.backup"),
   "dns.databaseMemoryMiB": nodeByNode,
   "dns.databaseGiB": refused("a local volume cannot be resized", largerLocalVolume),
   "dns.serverMemoryMiB": nodeByNode,
@@ -432,7 +430,7 @@ const rules = {
   "vault.oidc.groups.admin": inPlace,
   "vault.oidc.groups.editor": inPlace,
   "vault.oidc.groups.viewer": inPlace,
-  ...bucket("vault.snapshots"),
+  ...bucketRules("vault.snapshots"),
   "vault.csi": {
     ...inPlace,
     note: "Its removal is refused while a pod mounts secret files (docs/applications/secrets.md#remove-the-driver).",
@@ -494,138 +492,10 @@ const rules = {
   "inference.proxy.clientId": restartsModels,
   "inference.proxy.adminGroup": restartsModels,
 
-  "apps[].name": { ...inPlace, note: "Another name is another application, with empty volumes." },
-  "apps[].use": { ...inPlace, note: "`registry` also changes the mirrors, node by node." },
-  "apps[].version": { ...inPlace, note: "An older version may not read the data of a newer one." },
-  "apps[].image": inPlace,
-  "apps[].workloads": {
-    ...inPlace,
-    note: "`external` deletes the pods that `hybrid` runs. Volumes, database and secrets stay. The way back has steps (docs/applications/external-workloads.md#return-to-an-image).",
-  },
-  "apps[].selector": inPlace,
-  "apps[].site": {
-    ...inPlace,
-    refusal: {
-      when: "another site for an application with volumes",
-      reason: "volumes stay at their site",
-      steps: moveAppVolumes,
-    },
-  },
-  "apps[].port": inPlace,
-  "apps[].ports[].port": inPlace,
-  "apps[].ports[].protocol": inPlace,
-  "apps[].ports[].publish": inPlace,
-  "apps[].hostname": inPlace,
-  "apps[].command": inPlace,
-  "apps[].args": inPlace,
-  "apps[].env": inPlace,
-  "apps[].secrets": inPlace,
-  "apps[].files": inPlace,
-  "apps[].volumes": {
-    ...inPlace,
-    note: "Another path starts empty.",
-    refusal: { when: "a smaller size", reason: "a volume cannot shrink", steps: moveAppVolumes },
-  },
-  "apps[].skipBackup": inPlace,
-  "apps[].sqlite": inPlace,
-  "apps[].backupCopies": inPlace,
-  "apps[].copyDatabases": inPlace,
-  "apps[].shared": inPlace,
-  "apps[].copiedToShare": inPlace,
-  "apps[].user": inPlace,
-  "apps[].podSecurity": inPlace,
-  "apps[].replicas": inPlace,
-  "apps[].stopped": inPlace,
-  "apps[].schedule": inPlace,
-  "apps[].memoryMiB": inPlace,
-  "apps[].memoryLimitMiB": inPlace,
-  "apps[].cpuCores": inPlace,
-  "apps[].health": inPlace,
-  "apps[].startSeconds": inPlace,
-  "apps[].stopSeconds": inPlace,
-  "apps[].egress": inPlace,
-  "apps[].calls": inPlace,
-  "apps[].calls[].name": inPlace,
-  "apps[].calls[].paths": inPlace,
-  "apps[].pullSecret.registry": inPlace,
-  "apps[].pullSecret.username": inPlace,
-  "apps[].pullSecret.config": inPlace,
-  "apps[].containers[].name": inPlace,
-  "apps[].containers[].image": inPlace,
-  "apps[].containers[].command": inPlace,
-  "apps[].containers[].args": inPlace,
-  "apps[].containers[].env": inPlace,
-  "apps[].containers[].memoryMiB": inPlace,
-  "apps[].containers[].sidecar": inPlace,
-  "apps[].ports[].to": inPlace,
-  "apps[].grpcPort": inPlace,
-  "apps[].routes": inPlace,
-  "apps[].templates": inPlace,
-  "apps[].secretFiles": inPlace,
-  "apps[].scratch": inPlace,
-  "apps[].shmMiB": inPlace,
-  "apps[].mounts": inPlace,
-  "apps[].capabilities": inPlace,
-  "apps[].devices": inPlace,
-  "apps[].node": inPlace,
-  "apps[].metrics": inPlace,
-  "apps[].metrics.path": inPlace,
-  "apps[].metrics.port": inPlace,
-  "apps[].healthHost": inPlace,
-  "apps[].healthCommand": inPlace,
-  "apps[].cache": inPlace,
-  "apps[].cacheMiB": inPlace,
-  "apps[].cacheDirectory": inPlace,
-  "apps[].containers[].secrets": inPlace,
-  "apps[].containers[].user": inPlace,
-  "apps[].containers[].mounts": inPlace,
-  "apps[].containers[].inheritEnv": inPlace,
-  "apps[].containers[].capabilities": inPlace,
-  "apps[].containers[].memoryLimitMiB": inPlace,
-  "apps[].containers[].port": inPlace,
-  "apps[].containers[].health": inPlace,
-  "apps[].containers[].healthCommand": inPlace,
-  "apps[].setup[].name": inPlace,
-  "apps[].setup[].when": inPlace,
-  "apps[].setup[].script": inPlace,
-  "apps[].setup[].image": inPlace,
-  "apps[].setup[].command": inPlace,
-  "apps[].setup[].args": inPlace,
-  "apps[].setup[].env": inPlace,
-  "apps[].setup[].secrets": inPlace,
-  "apps[].setup[].user": inPlace,
-  "apps[].setup[].mounts": inPlace,
-  "apps[].setup[].memoryLimitMiB": inPlace,
-  "apps[].vpn.provider": inPlace,
-  "apps[].vpn.env": inPlace,
-  "apps[].vpn.secrets": inPlace,
-  "apps[].vpn.port": inPlace,
-  "apps[].vpn.protocol": inPlace,
-  "apps[].datastores": {
-    ...inPlace,
-    refusal: {
-      when: "another datastore for an existing volume",
-      reason: "a volume stays in its datastore",
-      steps: moveAppVolumes,
-    },
-  },
-  "apps[].smtp": inPlace,
-  "apps[].access": {
-    ...inPlace,
-    note: "Restarts its pods. Change the names in your router too. The preview warns before an application becomes public.",
-  },
-  "apps[].gpu": inPlace,
-  ...bucket("backup"),
+  ...bucketRules("backup"),
   "backup.verifyRuns": inPlace,
   "backup.uploadLimit": { ...inPlace, note: "Restarts the backup servers. Running backups go on." },
   "backup.recipients": { ...inPlace, note: "Old backups need the old keys." },
-  ...bucket("appBackups"),
-  "appBackups.verifyRuns": inPlace,
-  "smtp.host": inPlace,
-  "smtp.port": inPlace,
-  "smtp.security": inPlace,
-  "smtp.username": inPlace,
-  "smtp.from": inPlace,
   smtpPassword: inPlace,
   "sharedStorage.node": { ...inPlace, note: "Move the disk, or copy the files first." },
   "sharedStorage.filesystem": { ...inPlace, note: "Copy the files first." },

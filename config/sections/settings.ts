@@ -4,9 +4,8 @@ import { standardMtuBytes } from "./values/mtu";
 import { rootKeys } from "./values/rootKeys";
 import { charts } from "../../catalog";
 import { defaultVersions } from "../../catalog/images";
-import { appSchema } from "./app";
 import { backupSchedules, ownBuckets, backupSchema } from "./backup";
-import { bucket, verifyRuns } from "./bucket";
+import { bucket } from "./bucket";
 import { certificatesSchema } from "./certificates";
 import { dnsSchema } from "./dns";
 import type { PlannedFeature } from "../model/features/plan";
@@ -33,9 +32,9 @@ import { keyNumbersSchema } from "./keyNumbers";
 import { hetznerLocation, nodeSchema } from "./node";
 import { policySchema } from "./policy";
 import { sharedStorageSchema, sharesSchema } from "./sharedStorage";
-import { smtpSchema } from "./smtp";
 import { defaultClusterNetworks } from "../base/specialNetworks";
 import { vaultSchema } from "./vault";
+import { platformSlots } from "./platformSlots";
 
 /*
  * Schema of the stack file with all defaults. Names contain the unit: `…MiB` and `…GiB` are binary,
@@ -354,11 +353,8 @@ export const helmValuesSchema = (chartNames: readonly string[]) =>
       "Helm values by chart. They override those of `hybrid`. null removes its value, so the chart's default applies. `hybrid` validates resources, replicas and the values that enable workloads. Helm validates other values only if the chart has a schema.",
     );
 
-export const appsSchema = (app: typeof appSchema) =>
-  z.array(app).default([]).describe("Applications of your own (docs/applications/apps.md).");
-
-/** The sections of the core. `stackSchemaOf` adds those of features. */
-export const settingsSchema = z.strictObject({
+/** The sections of the core. The platform fills its slots, and adds the sections of the features. */
+export const coreSchema = z.strictObject({
   cluster: cluster.describe("Name, Talos and Kubernetes release, etcd, and timeouts."),
   network: network
     .prefault({})
@@ -394,16 +390,11 @@ export const settingsSchema = z.strictObject({
   inference: inferenceSchema
     .prefault({})
     .describe("Language models on a GPU node. Off without `hostname`."),
-  apps: appsSchema(appSchema),
+  apps: platformSlots.apps,
   backup: backupSchema
     .optional()
     .describe("One bucket for the backups of everything (docs/operate/backups.md). Default: none."),
-  appBackups: bucket({ prefix: ownBuckets.volumes.prefix, cron: backupSchedules.volumes })
-    .extend({ verifyRuns })
-    .optional()
-    .describe(
-      "Encrypted backups of the volumes of applications in a bucket. Default: that of `hybrid:backup`.",
-    ),
+  appBackups: platformSlots.appBackups,
   sharedStorage: sharedStorageSchema
     .optional()
     .describe(
@@ -414,20 +405,19 @@ export const settingsSchema = z.strictObject({
     .describe(
       "Further shares by name, each with the keys of `hybrid:sharedStorage`, and with `readOnly: true` if no application may write to it (docs/applications/shares.md#several-exports). Default: none.",
     ),
-  smtp: smtpSchema
-    .optional()
-    .describe("The relay for the mail of the login, alerts and applications. Default: none."),
+  smtp: platformSlots.smtp,
   hetznerVolumes: hetznerVolumesSchema,
   keyNumbers: keyNumbersSchema,
   policy: policySchema.optional().describe("What the policy pack accepts in this stack."),
 });
 
-/** The sections of the core. */
-export type CoreSettings = z.infer<typeof settingsSchema>;
+/** All sections but those of the features. */
+export type CoreSettings = z.infer<typeof coreSchema>;
 export type Settings = CoreSettings & {
   /** The plans of the enabled features, each after those that it needs. Absent if none is enabled. */
   readonly features?: readonly PlannedFeature[];
 };
+export type AppEntrySettings = Settings["apps"][number];
 export type NodeSettings = Settings["nodes"][number];
 export type VpsNodeSettings = Extract<NodeSettings, { site: "vps" }>;
 export type HomeNodeSettings = Extract<NodeSettings, { site: "home" }>;

@@ -23,6 +23,11 @@ export const smtpSchema = z.strictObject({
   from: z.email("an e-mail address").describe("Sender address."),
 });
 
+/** The schema of `hybrid:smtp`. */
+export const smtpSection = smtpSchema
+  .optional()
+  .describe("The relay for the mail of the login, alerts and applications. Default: none.");
+
 type SmtpSettings = z.infer<typeof smtpSchema>;
 
 /** The relay. It has a password if it has a user. */

@@ -1,25 +1,34 @@
 import { parse } from "yaml";
-import type { z } from "zod";
 import { charts } from "../../catalog";
-import { appSchema } from "./app";
+import { appSchema, appsSchema } from "./app";
 import { type ChangeRule, changeRules } from "./changeRules";
-import { appsSchema, helmValuesSchema, settingsSchema } from "./settings";
-import { coreSecrets, type SecretSpec } from "../base/secrets/coreSecrets";
+import { coreSchema, helmValuesSchema } from "./settings";
+import { coreSecrets } from "../base/secrets/coreSecrets";
 import type { Feature, Features } from "../model/features/feature";
+import { appBackupsSchema } from "../../platform/backups/section";
+import { smtpSection } from "./smtp";
+import type { Schemas } from "../platform";
+import { platformChangeRules } from "../../platform/settings/changeRules";
 
-type Sections = z.ZodObject<Readonly<Record<string, z.ZodType>>>;
+const platformSections = {
+  apps: appsSchema(appSchema),
+  appBackups: appBackupsSchema,
+  smtp: smtpSection,
+};
+
+type SchemasBySection = typeof platformSections;
+
+declare module "./platformSlots" {
+  // oxlint-disable-next-line typescript/no-empty-object-type
+  interface PlatformSchemas extends SchemasBySection {}
+}
+
+/** The sections of the core and of the platform, without those of the features. */
+export const settingsSchema: typeof coreSchema = coreSchema.extend(platformSections);
 
 /** What a stack file can contain with a list of features. */
-export interface StackSchema {
-  /** The sections of the core, with the charts and the application keys of the features. */
-  readonly core: typeof settingsSchema;
-  /** The sections of the core and of the features. */
-  readonly sections: Sections;
-  /** All secrets, whether a stack needs them or not. */
-  readonly secrets: readonly SecretSpec[];
+export interface StackSchema extends Schemas {
   readonly secretKeys: readonly string[];
-  /** The keys of all sections and secrets. */
-  readonly ownKeys: readonly string[];
   /** The rule of each key and secret for its change on a running cluster. */
   readonly changeRules: Readonly<Record<string, ChangeRule>>;
 }
@@ -63,14 +72,14 @@ function compose(features: Features): StackSchema {
     secrets,
     secretKeys,
     ownKeys,
-    changeRules: { ...Object.fromEntries(rules), ...changeRules },
+    changeRules: { ...Object.fromEntries(rules), ...platformChangeRules, ...changeRules },
   };
 }
 
 const noFeatures: Features = {};
 const composed = new WeakMap<Features, StackSchema>();
 
-/** The schema of the stack file. Without a list, that of the core. */
+/** The schema of the stack file. Without a list, it has no feature. */
 export function stackSchemaOf(features: Features = noFeatures): StackSchema {
   const schema = composed.get(features) ?? compose(features);
   composed.set(features, schema);

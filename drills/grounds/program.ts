@@ -1,5 +1,5 @@
 import { hybridStack } from "../../api";
-import { createProgram } from "../../components/program";
+import { createProgram } from "../../program";
 import { storedSecretKeys } from "../../config/model/apps/storedSecrets";
 import { featureType } from "../../config/deployed/state/features";
 import type { Features } from "../../config/model/features/feature";
@@ -8,8 +8,8 @@ import { deriveKey, deriveText } from "../../config/base/secrets/derive";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import type { Settings } from "../../config/sections/settings";
 import { backupSecretKeys } from "../../config/base/secrets/coreSecrets";
-import { fullKey } from "../../config/file/stackKeys";
-import { validate } from "../../config/validate";
+import { fullKey } from "../../config/file/configKeys";
+import { validate } from "../../platform/settings/validate";
 import { features } from "../../features";
 import { hasKubernetesContent } from "../../lab/kubernetes/apiObject";
 import { stackFileYaml } from "../../simulation/engine/dummyStack";

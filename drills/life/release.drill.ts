@@ -2,7 +2,7 @@ import path from "node:path";
 import { parse, stringify } from "yaml";
 import { dnsNamespace, pdnsLabels } from "../../components/dns/names";
 import { Connection } from "../../components/kubernetes/connection";
-import { backupNamespace } from "../../config/model/backups/server";
+import { backupNamespace } from "../../config/model/backups/volumeServers";
 import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/base/json";
 import { skipVariable } from "../../config/base/pulumi/skippedSteps";
 import { readStackFile } from "../../config/file/stackFile";

@@ -1,4 +1,5 @@
-import type { Plan, PlannedObject } from "../../config/model/features/plan";
+import type { Plan } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { placementOf } from "../../config/model/nodes/placement";
 import type { CoreSettings } from "../../config/sections/settings";
 import { onSite } from "../../config/base/kubernetes/siteLabel";

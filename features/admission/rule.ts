@@ -1,4 +1,4 @@
-import type { PlannedObject } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { fieldManager } from "../../config/base/kubernetes/fieldManager";
 import { tenantLabel } from "../../config/base/kubernetes/tenantLabel";
 import { admissionPolicy, cel, type Resources } from "../../config/base/kubernetes/admissionPolicy";

@@ -1,7 +1,7 @@
 import { tenantLabel } from "../../config/base/kubernetes/tenantLabel";
 import { coreNamespaces, usedCoreNamespaces } from "../../config/model/cluster/installedParts";
 import type { EnabledSection } from "../../config/model/features/feature";
-import type { PlannedObject } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import type { CoreSettings } from "../../config/sections/settings";
 import { gatekeeper } from "./chart";
 import type { Admission } from "./schema";

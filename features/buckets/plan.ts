@@ -1,5 +1,6 @@
 import { savedByServer } from "../../config/model/backups/savedByServer";
-import type { AppExtension, Plan, PlannedObject } from "../../config/model/features/plan";
+import type { AppExtension, Plan } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { contentsOf, type Received } from "../../config/model/features/requests";
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
 import { podsOf, tcp } from "../../config/base/kubernetes/networkRules";

@@ -1,9 +1,12 @@
 import { type ContainerSize, size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
 import { scriptFile } from "../../config/base/kubernetes/scriptFile";
-import type { PlannedObject } from "../../config/model/features/plan";
 import { containerSecurity, nonRootPod } from "../../config/base/kubernetes/containerSecurity";
-import { deploymentObject, kubernetesObject } from "../../config/base/kubernetes/object";
+import {
+  deploymentObject,
+  kubernetesObject,
+  type PlannedObject,
+} from "../../config/base/kubernetes/object";
 import { boundRole } from "../../config/base/kubernetes/roles";
 import { secretVariable } from "../../config/base/kubernetes/secretVariable";
 import { onSite } from "../../config/base/kubernetes/siteLabel";

@@ -1,5 +1,4 @@
-import type { PlannedObject } from "../../config/model/features/plan";
-import { kubernetesObject } from "../../config/base/kubernetes/object";
+import { kubernetesObject, type PlannedObject } from "../../config/base/kubernetes/object";
 import { placementOf } from "../../config/model/nodes/placement";
 import { volumeClassOf } from "../../config/model/storage/volumeClasses";
 import type { CoreSettings, Site } from "../../config/sections/settings";

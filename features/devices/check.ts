@@ -1,7 +1,8 @@
 import { homeSiteOf, proxmoxOf } from "../../config/sections/absentKeys";
 import type { ResolvedApp } from "../../config/model/apps/app";
 import { isExternal } from "../../config/model/apps/external";
-import { appProblem, completeAppsOf, duplicates } from "../../config/checks/common/appEntries";
+import { appProblem, completeAppsOf } from "../../config/checks/common/appEntries";
+import { duplicates } from "../../config/base/lists";
 import { hasValidRoles, homeNodesOf } from "../../config/checks/common/check";
 import { editFix } from "../../config/problems/fix";
 import { hasScaleToZero } from "../../config/model/apps/scaleToZero";

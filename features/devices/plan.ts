@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import { appsIn } from "../../config/model/apps/resolved";
-import type { AppExtension, Plan, PlannedObject } from "../../config/model/features/plan";
+import type { AppExtension, Plan } from "../../config/model/features/plan";
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
 import { strictContainer } from "../../config/base/kubernetes/containerSecurity";
-import { kubernetesObject } from "../../config/base/kubernetes/object";
+import { kubernetesObject, type PlannedObject } from "../../config/base/kubernetes/object";
 import { deviceDomain } from "../../config/model/nodes/labels";
 import { isUntainted } from "../../config/model/nodes/topology";
 import type { CoreSettings } from "../../config/sections/settings";

@@ -1,11 +1,7 @@
 import { appsIn } from "../../config/model/apps/resolved";
 import { authorityOf } from "../../config/base/kubernetes/clusterIssuer";
-import {
-  type AppExtension,
-  keepAnnotation,
-  type Plan,
-  type PlannedObject,
-} from "../../config/model/features/plan";
+import { type AppExtension, keepAnnotation, type Plan } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { ciliumPolicy, type EgressRule } from "../../config/base/kubernetes/ciliumPolicy";
 import { dns, ownNameRules, publicAddresses, tcp } from "../../config/base/kubernetes/networkRules";
 import type { App } from "../../config/model/apps/apps";

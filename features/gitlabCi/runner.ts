@@ -1,8 +1,11 @@
 import { size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
-import type { PlannedObject } from "../../config/model/features/plan";
 import { containerSecurity, nonRootPod } from "../../config/base/kubernetes/containerSecurity";
-import { deploymentObject, kubernetesObject } from "../../config/base/kubernetes/object";
+import {
+  deploymentObject,
+  kubernetesObject,
+  type PlannedObject,
+} from "../../config/base/kubernetes/object";
 import { boundRole } from "../../config/base/kubernetes/roles";
 import { onSite } from "../../config/base/kubernetes/siteLabel";
 import {

@@ -1,4 +1,4 @@
-import type { PlannedObject } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { admissionPolicy, cel } from "../../config/base/kubernetes/admissionPolicy";
 import { containersOf } from "../admission/workloads";
 import { jobsNamespace } from "./schema";

@@ -1,6 +1,9 @@
 import { charts } from "../../catalog";
-import type { PlannedObject } from "../../config/model/features/plan";
-import { boundPolicy, kubernetesObject } from "../../config/base/kubernetes/object";
+import {
+  boundPolicy,
+  kubernetesObject,
+  type PlannedObject,
+} from "../../config/base/kubernetes/object";
 import { flux } from "./chart";
 import { tenantAccount } from "./requests";
 

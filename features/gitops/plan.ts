@@ -1,8 +1,8 @@
 import { savedByServer } from "../../config/model/backups/savedByServer";
 import { posix } from "node:path";
 import { authorityOf, clusterIssuerName } from "../../config/base/kubernetes/clusterIssuer";
-import { keepAnnotation, type Plan, type PlannedObject } from "../../config/model/features/plan";
-import { kubernetesObject } from "../../config/base/kubernetes/object";
+import { keepAnnotation, type Plan } from "../../config/model/features/plan";
+import { kubernetesObject, type PlannedObject } from "../../config/base/kubernetes/object";
 import { rootsFor } from "../../config/model/cluster/hostnames";
 import { managedZones } from "../../config/model/dns/managedZones";
 import type { CoreSettings } from "../../config/sections/settings";

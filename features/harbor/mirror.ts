@@ -3,9 +3,12 @@ import { images } from "../../catalog/images";
 import { registryCaches } from "../../catalog/registry";
 import { resourcesOf } from "../../catalog/values";
 import { scriptFile } from "../../config/base/kubernetes/scriptFile";
-import type { PlannedObject } from "../../config/model/features/plan";
 import { containerSecurity, nonRootPod } from "../../config/base/kubernetes/containerSecurity";
-import { deploymentObject, kubernetesObject } from "../../config/base/kubernetes/object";
+import {
+  deploymentObject,
+  kubernetesObject,
+  type PlannedObject,
+} from "../../config/base/kubernetes/object";
 import { secretVariable } from "../../config/base/kubernetes/secretVariable";
 import type { Site } from "../../config/sections/settings";
 import { onSite } from "../../config/base/kubernetes/siteLabel";

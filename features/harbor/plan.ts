@@ -1,7 +1,8 @@
 import { notSaved } from "../../config/model/backups/dataEntry";
 import { savedByServer } from "../../config/model/backups/savedByServer";
 import type { EnabledSection } from "../../config/model/features/feature";
-import type { Plan, PlannedObject } from "../../config/model/features/plan";
+import type { Plan } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { ciliumPolicy, type IngressRule } from "../../config/base/kubernetes/ciliumPolicy";
 import { podsOf, tcp } from "../../config/base/kubernetes/networkRules";
 import { placementOf } from "../../config/model/nodes/placement";

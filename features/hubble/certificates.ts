@@ -1,5 +1,5 @@
 import { charts } from "../../catalog";
-import type { PlannedObject } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 
 /*
  * cert-manager issues the certificates between relay and agents. Cilium's chart cannot ask for them: it is

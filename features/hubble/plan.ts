@@ -1,5 +1,5 @@
 import type { Feature } from "../../config/model/features/feature";
-import type { PlannedObject } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
 import { podsOf, tcp } from "../../config/base/kubernetes/networkRules";
 import { placementOf } from "../../config/model/nodes/placement";

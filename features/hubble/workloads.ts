@@ -1,11 +1,11 @@
 import { size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
-import type { PlannedObject } from "../../config/model/features/plan";
 import { containerSecurity, nonRootPod } from "../../config/base/kubernetes/containerSecurity";
 import {
   type ContainerSpec,
   deploymentObject,
   kubernetesObject,
+  type PlannedObject,
   type PodSpec,
 } from "../../config/base/kubernetes/object";
 import { boundRole } from "../../config/base/kubernetes/roles";

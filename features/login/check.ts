@@ -1,5 +1,5 @@
 import { certificatesIn } from "../../config/model/network/trustedRoots";
-import { duplicates } from "../../config/checks/common/appEntries";
+import { duplicates } from "../../config/base/lists";
 import { rootProblems as fileProblems } from "../../config/checks/common/certificateAuthority";
 import { contains } from "../../config/base/cidr";
 import {

@@ -1,6 +1,5 @@
 import { createHash } from "node:crypto";
-import type { PlannedObject } from "../../config/model/features/plan";
-import { kubernetesObject } from "../../config/base/kubernetes/object";
+import { kubernetesObject, type PlannedObject } from "../../config/base/kubernetes/object";
 import type { CoreSettings } from "../../config/sections/settings";
 import { type ClientRequest, type Login, loginFor, oidcPrefix as prefix } from "./requests";
 import type { LoginSettings } from "./schema";

@@ -1,4 +1,4 @@
-import type { PlannedObject } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
 import { tcp } from "../../config/base/kubernetes/networkRules";
 import { namespace } from "./requests";

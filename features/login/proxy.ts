@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { images } from "../../catalog/images";
-import type { AppProxy, PlannedObject } from "../../config/model/features/plan";
-import { kubernetesObject } from "../../config/base/kubernetes/object";
+import type { AppProxy } from "../../config/model/features/plan";
+import { kubernetesObject, type PlannedObject } from "../../config/base/kubernetes/object";
 import type { Client } from "./clients";
 
 export const proxyPort = 4180;

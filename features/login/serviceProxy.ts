@@ -1,6 +1,10 @@
-import type { Plan, PlannedObject } from "../../config/model/features/plan";
+import type { Plan } from "../../config/model/features/plan";
 import { containerSecurity } from "../../config/base/kubernetes/containerSecurity";
-import { deploymentObject, kubernetesObject } from "../../config/base/kubernetes/object";
+import {
+  deploymentObject,
+  kubernetesObject,
+  type PlannedObject,
+} from "../../config/base/kubernetes/object";
 import { secretVariable } from "../../config/base/kubernetes/secretVariable";
 import { placementOf } from "../../config/model/nodes/placement";
 import type { CoreSettings } from "../../config/sections/settings";

@@ -1,4 +1,5 @@
-import { backupNamespace, maintenanceName } from "../../config/model/backups/server";
+import { maintenanceName } from "../../config/model/backups/server";
+import { backupNamespace } from "../../config/model/backups/volumeServers";
 import { topologyOf } from "../../config/model/nodes/topology";
 import type { CoreSettings } from "../../config/sections/settings";
 import { namespace as bucketsNamespace } from "../buckets/requests";

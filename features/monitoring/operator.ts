@@ -1,7 +1,8 @@
 import { size } from "../../catalog/chart";
 import { images as coreImages } from "../../catalog/images";
 import { resourcesOf } from "../../catalog/values";
-import type { PlannedObject, PlannedRelease } from "../../config/model/features/plan";
+import type { PlannedRelease } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { clusterwidePolicy } from "../../config/base/kubernetes/ciliumPolicy";
 import { containerSecurity } from "../../config/base/kubernetes/containerSecurity";
 import { podsOf } from "../../config/base/kubernetes/networkRules";

@@ -3,11 +3,8 @@ import { bucketEndpointAnnotation } from "../../config/model/backups/archive";
 import { backupFolder } from "../../config/model/backups/destination";
 import { settingOf } from "../../config/sections/backup";
 import type { BucketSettings } from "../../config/sections/bucket";
-import {
-  keepAnnotation,
-  type PlannedBackup,
-  type PlannedObject,
-} from "../../config/model/features/plan";
+import { keepAnnotation, type PlannedBackup } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import type { CoreSettings } from "../../config/sections/settings";
 import { archiverSize } from "./chart";
 import { cnpgApi, majorVersionOf, namespace } from "./databases";

@@ -1,7 +1,7 @@
-import { keepAnnotation, type PlannedObject } from "../../config/model/features/plan";
+import { keepAnnotation } from "../../config/model/features/plan";
 import { receivedBy } from "../../config/model/features/requests";
 import type { JsonObject } from "../../config/base/json";
-import { kubernetesObject } from "../../config/base/kubernetes/object";
+import { kubernetesObject, type PlannedObject } from "../../config/base/kubernetes/object";
 import { topologyOf } from "../../config/model/nodes/topology";
 import { volumeClassOf } from "../../config/model/storage/volumeClasses";
 import type { CoreSettings, Settings } from "../../config/sections/settings";

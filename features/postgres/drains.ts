@@ -1,6 +1,5 @@
 import { admissionPolicy, cel } from "../../config/base/kubernetes/admissionPolicy";
-import { kubernetesObject } from "../../config/base/kubernetes/object";
-import type { PlannedObject } from "../../config/model/features/plan";
+import { kubernetesObject, type PlannedObject } from "../../config/base/kubernetes/object";
 import { cloudNativePg } from "./chart";
 import type { Cluster } from "./clusters";
 import { cnpgApi, namespace, podLabels } from "./databases";

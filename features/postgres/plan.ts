@@ -5,10 +5,10 @@ import type {
   AppExtension,
   Plan,
   PlannedFixedSetting,
-  PlannedObject,
   PlannedPods,
   PlannedRelease,
 } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import type { Received } from "../../config/model/features/requests";
 import type { App } from "../../config/model/apps/apps";
 import { placementOf, withReplicas } from "../../config/model/nodes/placement";

@@ -2,7 +2,7 @@ import type { EntryFacts, ReadyMade } from "../../catalog/apps/entry";
 import { overridden } from "../../config/model/apps/featureKeys";
 import { cleanForm } from "../../config/sections/values/cleanForm";
 import { topologyOf } from "../../config/model/nodes/topology";
-import { settingsSchema } from "../../config/sections/settings";
+import { settingsSchema } from "../../config/sections/stackSchema";
 import { isRecord, valueAt } from "../../config/base/values";
 import { instanceKeys } from "./schema";
 

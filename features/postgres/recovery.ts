@@ -1,7 +1,7 @@
 import { mayPass } from "../../cli/base/wait";
 import { FixableError } from "../../config/base/fixableError";
 import type { BucketSettings } from "../../config/sections/bucket";
-import type { PlannedObject } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { type JsonObject, mergeJson, objectAt, textAt } from "../../config/base/json";
 import type { PersistentVolumeClaim, Pod } from "../../config/base/kubernetes/kinds/builtIn";
 import type { PostgresCluster } from "../../config/base/kubernetes/kinds/cloudNativePg";

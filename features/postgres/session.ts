@@ -1,7 +1,7 @@
 import { NotYet, type WaitOptions, WaitTimeoutError } from "../../cli/base/wait";
 import { execWithInput } from "../../cli/stack/cluster/execWithInput";
 import type { StackContext } from "../../cli/stack/context";
-import type { PlannedObject } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import type { JsonObject } from "../../config/base/json";
 import { inPrimary } from "./backups";
 import { namespace } from "./databases";

@@ -1,6 +1,6 @@
 import { appsIn } from "../../config/model/apps/resolved";
 import { serviceAddress } from "../../config/base/cidr";
-import { type AppPort, eachPort, publishedPortsOf } from "../../config/model/apps/ports";
+import { type AppPort, eachPort, publishedPortsOf } from "../../config/model/network/ports";
 import { isHomeOnly } from "../../config/model/network/homeAccess";
 import type { Settings } from "../../config/sections/settings";
 import { streamConfiguration } from "./nginx";

@@ -1,5 +1,5 @@
 import { homeSiteOf, proxmoxOf } from "../../config/sections/absentKeys";
-import { duplicates } from "../../config/checks/common/appEntries";
+import { duplicates } from "../../config/base/lists";
 import { hasValidRoles, runsWorkloadsAtHome } from "../../config/checks/common/check";
 import { isOwnNetwork } from "../../config/checks/network/entryReachability";
 import { clusterServiceOn } from "../../config/checks/network/publishedPorts";

@@ -1,6 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { allDeclared, withAppsInCode } from "../../components/routing/declarations";
+import { allDeclared } from "../../components/routing/declarations";
+import { withAppsInCode } from "../../components/apps/appsInCode";
 import type { FeatureComponent } from "../../components/features/context";
 import { configHashKey, openDigest } from "../../components/workloads/configHash";
 import { publishedPorts } from "../../components/gateway/publishedPorts";

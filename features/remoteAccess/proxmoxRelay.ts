@@ -1,7 +1,6 @@
 import { serviceAddress } from "../../config/base/cidr";
-import type { PlannedObject } from "../../config/model/features/plan";
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
-import { kubernetesObject } from "../../config/base/kubernetes/object";
+import { kubernetesObject, type PlannedObject } from "../../config/base/kubernetes/object";
 import { podsOf, tcp } from "../../config/base/kubernetes/networkRules";
 import { placementOf } from "../../config/model/nodes/placement";
 import type { CoreSettings } from "../../config/sections/settings";

@@ -1,7 +1,8 @@
 import { isIP } from "node:net";
 import { appsIn } from "../../config/model/apps/resolved";
-import { type AppPort, rangeText } from "../../config/model/apps/ports";
-import { homeAccessOf, isHomeOnly } from "../../config/model/network/homeAccess";
+import { type AppPort, rangeText } from "../../config/model/network/ports";
+import { isHomeOnly } from "../../config/model/network/homeAccess";
+import { homeAccessOf } from "../../platform/homeAccess/model";
 import { topologyOf } from "../../config/model/nodes/topology";
 import type { Settings } from "../../config/sections/settings";
 import { forwardedPorts, forwarderConfiguration } from "./appPorts";

@@ -1,5 +1,8 @@
-import type { PlannedObject } from "../../config/model/features/plan";
-import { deploymentObject, type PodSpec } from "../../config/base/kubernetes/object";
+import {
+  deploymentObject,
+  type PlannedObject,
+  type PodSpec,
+} from "../../config/base/kubernetes/object";
 import type { Site } from "../../config/sections/settings";
 import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { namespace } from "./schema";

@@ -1,5 +1,5 @@
 import * as k8s from "@pulumi/kubernetes";
-import { withAppsInCode } from "../../components/routing/declarations";
+import { withAppsInCode } from "../../components/apps/appsInCode";
 import { backendRules } from "../../components/routing/routeRules";
 import { allRoutes } from "../../components/routing/routes";
 import type { FeatureComponent } from "../../components/features/context";

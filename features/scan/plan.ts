@@ -1,7 +1,6 @@
 import type { Feature } from "../../config/model/features/feature";
-import type { PlannedObject } from "../../config/model/features/plan";
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
-import { kubernetesObject } from "../../config/base/kubernetes/object";
+import { kubernetesObject, type PlannedObject } from "../../config/base/kubernetes/object";
 import { dns, tcp } from "../../config/base/kubernetes/networkRules";
 import type { CoreSettings } from "../../config/sections/settings";
 import { type Alert, monitored } from "../monitoring/requests";

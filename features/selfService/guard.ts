@@ -1,4 +1,4 @@
-import type { PlannedObject } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { admissionPolicy, cel } from "../../config/base/kubernetes/admissionPolicy";
 import { annotationCel, isOwnHostnameCel, tenantLabel } from "../tenants/requests";
 import { namespace } from "./chart";

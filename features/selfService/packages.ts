@@ -1,6 +1,7 @@
 import { type ContainerSize, size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
-import type { PlannedObject, PlannedPods } from "../../config/model/features/plan";
+import type { PlannedPods } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { containerSecurity, nonRootPod } from "../../config/base/kubernetes/containerSecurity";
 import type { Site } from "../../config/sections/settings";
 import { onSite } from "../../config/base/kubernetes/siteLabel";

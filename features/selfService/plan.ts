@@ -1,9 +1,9 @@
 import { savedByServer } from "../../config/model/backups/savedByServer";
 import type { EnabledSection } from "../../config/model/features/feature";
-import type { Plan, PlannedObject, PlannedRelease } from "../../config/model/features/plan";
+import type { Plan, PlannedRelease } from "../../config/model/features/plan";
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
 import { nonRootPod } from "../../config/base/kubernetes/containerSecurity";
-import { kubernetesObject } from "../../config/base/kubernetes/object";
+import { kubernetesObject, type PlannedObject } from "../../config/base/kubernetes/object";
 import { tcp } from "../../config/base/kubernetes/networkRules";
 import { placementOf } from "../../config/model/nodes/placement";
 import type { CoreSettings, Site } from "../../config/sections/settings";

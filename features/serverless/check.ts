@@ -1,11 +1,7 @@
 import type { ResolvedApp } from "../../config/model/apps/app";
 import { isExternal } from "../../config/model/apps/external";
-import {
-  appProblem,
-  completeAppsOf,
-  duplicates,
-  keyIn,
-} from "../../config/checks/common/appEntries";
+import { appProblem, completeAppsOf, keyIn } from "../../config/checks/common/appEntries";
+import { duplicates } from "../../config/base/lists";
 import type { AppEntry } from "../../config/model/apps/validEntries";
 import { checkSite } from "../../config/model/features/siteCheck";
 import { appFinding } from "../../config/problems/finding";

@@ -1,7 +1,8 @@
 import { createHash } from "node:crypto";
 import { size } from "../../catalog/chart";
 import { serviceOf } from "../../config/model/apps/external";
-import type { AppExtension, PlannedObject } from "../../config/model/features/plan";
+import type { AppExtension } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { podsOf, tcp } from "../../config/base/kubernetes/networkRules";
 import type { App } from "../../config/model/apps/apps";
 import {

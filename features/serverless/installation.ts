@@ -1,5 +1,6 @@
 import type { ContainerSize } from "../../catalog/chart";
-import type { PlannedObject, PlannedPods } from "../../config/model/features/plan";
+import type { PlannedPods } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import type { Site } from "../../config/sections/settings";
 import { onSite } from "../../config/base/kubernetes/siteLabel";
 

@@ -1,4 +1,4 @@
-import type { PlannedObject } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import {
   ciliumPolicy,
   type EgressRule,

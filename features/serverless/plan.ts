@@ -5,7 +5,7 @@ import type { Plan, PlannedPods } from "../../config/model/features/plan";
 import { containersOf, podMemory } from "../../config/model/apps/containers";
 import type { App } from "../../config/model/apps/apps";
 import { placementOf } from "../../config/model/nodes/placement";
-import { registryOf } from "../../config/model/apps/readyMade";
+import { registryOf } from "../../config/model/nodes/mirrors";
 import { hasScaleToZero, scalesToZero } from "../../config/model/apps/scaleToZero";
 import { sum } from "../../config/base/sum";
 import type { CoreSettings, Site } from "../../config/sections/settings";

@@ -1,5 +1,5 @@
 import { size } from "../../catalog/chart";
-import type { PlannedObject } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { dns, publicAddresses, tcp } from "../../config/base/kubernetes/networkRules";
 import { kourier, queueProxy, servingNamespace } from "../../config/model/apps/scaleToZero";
 import type { Site } from "../../config/sections/settings";

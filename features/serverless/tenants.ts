@@ -1,4 +1,4 @@
-import type { PlannedObject } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { visitorFilters } from "../../config/base/kubernetes/visitorHeaders";
 import { podsOf, tcp } from "../../config/base/kubernetes/networkRules";
 import {

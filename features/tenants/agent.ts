@@ -1,8 +1,11 @@
 import { privateRoots } from "../../config/model/network/trustedRoots";
-import type { PlannedObject } from "../../config/model/features/plan";
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
 import { containerSecurity, nonRootPod } from "../../config/base/kubernetes/containerSecurity";
-import { deploymentObject, kubernetesObject } from "../../config/base/kubernetes/object";
+import {
+  deploymentObject,
+  kubernetesObject,
+  type PlannedObject,
+} from "../../config/base/kubernetes/object";
 import { rbacGroup } from "../../config/base/kubernetes/roles";
 import { dns, tcp } from "../../config/base/kubernetes/networkRules";
 import { isAddress } from "../../config/model/cluster/hostnames";

@@ -1,5 +1,5 @@
 import { backupMark } from "../../config/model/cluster/claimBackups";
-import type { PlannedObject } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { isFromAllowanceManager } from "../../config/model/storage/allowanceQuota";
 import { highestWeight } from "../../config/base/kubernetes/routeWeight";
 import { visitorAddress } from "../../config/base/kubernetes/visitorHeaders";

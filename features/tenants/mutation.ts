@@ -1,5 +1,4 @@
-import type { PlannedObject } from "../../config/model/features/plan";
-import { boundPolicy } from "../../config/base/kubernetes/object";
+import { boundPolicy, type PlannedObject } from "../../config/base/kubernetes/object";
 import { tenantNamespaces } from "./requests";
 
 /** CEL for a patch. Both arguments are CEL. */

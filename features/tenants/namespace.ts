@@ -2,9 +2,9 @@ import { type ContainerSize, size } from "../../catalog/chart";
 import { jobs } from "../../catalog/containers";
 import { appsIn } from "../../config/model/apps/resolved";
 import { scratchGiB } from "../../config/model/cluster/claimBackups";
-import { keepAnnotation, type PlannedObject } from "../../config/model/features/plan";
+import { keepAnnotation } from "../../config/model/features/plan";
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
-import { kubernetesObject } from "../../config/base/kubernetes/object";
+import { kubernetesObject, type PlannedObject } from "../../config/base/kubernetes/object";
 import {
   dns,
   ownNameRules,

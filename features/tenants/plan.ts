@@ -1,6 +1,7 @@
 import { savedByServer } from "../../config/model/backups/savedByServer";
 import type { EnabledSection } from "../../config/model/features/feature";
-import type { Plan, PlannedObject } from "../../config/model/features/plan";
+import type { Plan } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { contentsOf, type Received } from "../../config/model/features/requests";
 import type { Problem } from "../../config/problems/problem";
 import type { CoreSettings } from "../../config/sections/settings";

@@ -1,4 +1,4 @@
-import type { PlannedObject } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { admissionPolicy, cel, type Refusal } from "../../config/base/kubernetes/admissionPolicy";
 import { isNotFromKubernetes, workloadResources, workloadVariables } from "../admission/workloads";
 import { containerDefaults, type StorageClasses } from "./namespace";

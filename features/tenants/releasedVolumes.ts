@@ -1,4 +1,4 @@
-import type { PlannedObject } from "../../config/model/features/plan";
+import type { PlannedObject } from "../../config/base/kubernetes/object";
 import { admissionPolicy } from "../../config/base/kubernetes/admissionPolicy";
 import { add, mutation } from "./mutation";
 import { annotationCel, tenantNamespaces } from "./requests";

@@ -1,5 +1,4 @@
-import type { PlannedObject } from "../../config/model/features/plan";
-import { kubernetesObject } from "../../config/base/kubernetes/object";
+import { kubernetesObject, type PlannedObject } from "../../config/base/kubernetes/object";
 import { rbacGroup } from "../../config/base/kubernetes/roles";
 import { readVerbs, type RoleRule, type Tenant, writeVerbs } from "./requests";
 

@@ -1,7 +1,6 @@
 import { objectsJob, tenantObjectsRole } from "../../config/model/backups/objects";
-import { backupNamespace } from "../../config/model/backups/server";
-import type { PlannedObject } from "../../config/model/features/plan";
-import { kubernetesObject } from "../../config/base/kubernetes/object";
+import { backupNamespace } from "../../config/model/backups/volumeServers";
+import { kubernetesObject, type PlannedObject } from "../../config/base/kubernetes/object";
 import { rbacGroup } from "../../config/base/kubernetes/roles";
 import type { RoleRule, Tenant } from "./requests";
 

@@ -4,7 +4,7 @@ import { accountName } from "../../components/backup/claims/access";
 import { dnsNamespace } from "../../components/dns/names";
 import { vaultNamespace } from "../../components/vault/names";
 import { objectsJob } from "../../config/model/backups/objects";
-import { backupNamespace } from "../../config/model/backups/server";
+import { backupNamespace } from "../../config/model/backups/volumeServers";
 import { type JsonObject, objectsAt, textAt } from "../../config/base/json";
 
 /* The pods of restic and of the backup server, which `drills/grounds/daemons/volumes/kubelet.ts` runs for the drills that ask for it. */

@@ -1,7 +1,7 @@
 import { containersOf } from "../../components/kubernetes/imagePulls";
 import { type JsonObject, objectAt, templateText, textAt, valueAt } from "../../config/base/json";
 import { neededCoreSecrets } from "../../config/model/cluster/neededSecrets";
-import { validate } from "../../config/validate";
+import { validate } from "../../platform/settings/validate";
 import { features } from "../../features";
 import { exampleInput } from "../../tests/support/examples";
 import { exampleSections, recordStack, type Sections } from "../../tests/support/featureExamples";

@@ -7,10 +7,10 @@ import { type PatchedField, patchedFields } from "../../config/model/nodes/owned
 import { enabledFeatures } from "../../config/model/features/enabled";
 import type { Features } from "../../config/model/features/feature";
 import { stackSchemaOf } from "../../config/sections/stackSchema";
-import { portText, publicPortsOf } from "../../config/model/apps/ports";
+import { portText, publicPortsOf } from "../../config/model/network/ports";
 import { findingNames } from "../../config/problems/findingNames";
 import { policySchema } from "../../config/sections/policy";
-import { parseSection } from "../../config/file/stackText";
+import { parseSection } from "../../config/file/configKeys";
 import { withoutRemovedKeys } from "../../migrations/stackFile/removedKeys";
 import { clusterPorts } from "../read/firewalls";
 import type { DeclaredFeature } from "./enabledFeatures";

@@ -4,7 +4,7 @@ import { nearest } from "../../config/base/nearest";
 import { findingNames } from "../../config/problems/findingNames";
 import { projectDirectory } from "../../config/base/root";
 import { readParsedStack, StackFileError } from "../../config/file/stackFile";
-import type { ParsedStackFile } from "../../config/file/parsedStackFile";
+import type { ParsedStackFile } from "../../platform/stackFile/parsedStackFile";
 import { elementReaders, valueAt, valueAtPath } from "../../config/base/values";
 import { removedPolicyNames } from "../../migrations/stackFile/removedKeys";
 

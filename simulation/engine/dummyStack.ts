@@ -10,11 +10,13 @@ import { messageOf } from "../../config/base/messageOf";
 import { isEncrypted, type SecretSpec } from "../../config/base/secrets/coreSecrets";
 import { neededCoreSecrets } from "../../config/model/cluster/neededSecrets";
 import { StackFileError } from "../../config/file/stackFile";
-import { clearSecretKeys, fullKey } from "../../config/file/stackKeys";
+import { clearSecretKeys } from "../../config/file/stackKeys";
+import { fullKey } from "../../config/file/configKeys";
 import { parseSettings } from "../../config/stackSettings";
 import { parseStackFile } from "../../config/file/stackText";
 import { engineNumber, engineTimestamp } from "../../config/file/unquotedValues";
-import { coreSections, validate } from "../../config/validate";
+import { coreSections } from "../../config/validate";
+import { validate } from "../../platform/settings/validate";
 import { validParts } from "../../config/sections/values/validParts";
 import { parseYaml } from "../../config/file/yamlText";
 

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { type Exports, machineSharesOf } from "../../config/model/apps/shares";
+import { type Exports, machineSharesOf } from "../../config/model/storage/shares";
 import { type DiskSettings, diskSelector } from "../../config/sections/machine";
 import { isOwnMachine } from "../../config/model/nodes/topology";
 import type { Settings } from "../../config/sections/settings";

@@ -34,7 +34,7 @@ import { type ExportedState, parseState } from "../../config/base/pulumi/state";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { root } from "../../config/base/root";
 import { requiredPrivileges } from "../../config/model/nodes/proxmoxPrivileges";
-import { settingsSchema } from "../../config/sections/settings";
+import { settingsSchema } from "../../config/sections/stackSchema";
 import { Faults } from "../../simulation/faults";
 import { imageIdOf } from "../../simulation/hetzner/catalogue";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
-import { newestTalos } from "../../config/base/versions";
+import { newestTalos } from "../../catalog/talosVersions";
 import { stateText } from "../support/fakePulumi";
 import { runHybrid } from "../support/runHybrid";
 

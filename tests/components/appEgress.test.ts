@@ -6,7 +6,7 @@ import { publicRoute } from "../../components/apps/publicRoute";
 import type { AppInput } from "../../config/sections/app";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/json";
 import type { Settings } from "../../config/sections/settings";
-import { validate } from "../../config/validate";
+import { validate } from "../../platform/settings/validate";
 import { CiliumPolicies, type Pod } from "../support/ciliumPolicies";
 import { backupServerFor } from "../support/backupServer";
 import { record } from "../support/record";

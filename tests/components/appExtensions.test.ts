@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { App } from "../../components/app";
-import { memoryOfApps } from "../../config/checks/applications/apps";
+import { memoryOfApps } from "../support/appMemory";
 import type { AppExtension } from "../../config/model/features/plan";
 import type { Feature } from "../../config/model/features/feature";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/json";

@@ -6,7 +6,7 @@ import { guardApps } from "../../components/apps/guard";
 import type { AppSettings } from "../../config/sections/app";
 import { type JsonObject, objectAt, objectsAt } from "../../config/base/json";
 import { completeAppIn } from "../../config/model/apps/apps";
-import { validate } from "../../config/validate";
+import { validate } from "../../platform/settings/validate";
 import { expandVariables } from "../support/expansion";
 import fc from "../support/properties";
 import { record } from "../support/record";

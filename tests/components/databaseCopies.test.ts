@@ -20,7 +20,7 @@ import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/
 import { scriptFile } from "../../config/base/kubernetes/scriptFile";
 import { completeAppIn } from "../../config/model/apps/apps";
 import { root } from "../../config/base/root";
-import { validate } from "../../config/validate";
+import { validate } from "../../platform/settings/validate";
 import { features } from "../../features";
 import { packViolations } from "../features/packViolations";
 import { CiliumPolicies } from "../support/ciliumPolicies";

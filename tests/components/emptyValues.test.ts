@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { createProgram } from "../../components/program";
+import { createProgram } from "../../program";
 import { isList, isObject, type Json } from "../../config/base/json";
 import { withoutEmptyValues } from "../../config/base/kubernetes/emptyValues";
 import { features } from "../../features";

@@ -14,7 +14,7 @@ import { accessWarnings } from "../../config/deployed/apps/changes";
 import { completeAppIn } from "../../config/model/apps/apps";
 import { failureImpactSummary } from "../../config/model/cluster/failureImpact";
 import type { Settings } from "../../config/sections/settings";
-import { validate } from "../../config/validate";
+import { validate } from "../../platform/settings/validate";
 import { features } from "../../features";
 import { packViolations } from "../features/packViolations";
 import { exampleInput } from "../support/examples";

@@ -3,7 +3,7 @@ import { externalSecretsValues } from "../../components/secrets/chartValues";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../config/base/json";
 import { appsIn } from "../../config/model/apps/resolved";
 import { parseSettings } from "../../config/stackSettings";
-import { validate } from "../../config/validate";
+import { validate } from "../../platform/settings/validate";
 import { features } from "../../features";
 import { appClient, appLoginsOf } from "../../features/login/clients";
 import type { LoginSettings } from "../../features/login/schema";

@@ -21,6 +21,7 @@ import { recordRequests } from "../support/recordProgram";
 import { prodNodes, settingsInput } from "../support/settings";
 import { printedFix } from "../../config/problems/printedFix";
 import { validatedSettings } from "../../config/settingsInCode";
+import { noPlatform } from "../../config/platform";
 
 const secrets = Object.fromEntries(allSecretKeys.map((key) => [key, `clear ${key}`]));
 const oneVps = exampleInput("one-vps") as ClusterSettings;
@@ -290,7 +291,7 @@ describe("a message for settings in code", () => {
 
 describe("a changed copy of validated settings", () => {
   const withAdmin = (cidr: string, isInPlace = false): HybridCluster => {
-    const valid = validatedSettings(oneVps);
+    const valid = validatedSettings(oneVps, noPlatform);
     const network = { ...valid.network, adminCidrs: [cidr] };
     const settings = Object.assign(isInPlace ? valid : { ...valid }, { network });
     return new HybridCluster("one-vps", { settings, secrets });

@@ -7,7 +7,7 @@ import { type JsonObject, objectAt, textAt } from "../../config/base/json";
 import { storedSecretKeys } from "../../config/model/apps/storedSecrets";
 import { mtuChain } from "../../config/model/network/mtuChain";
 import { parseStackFile } from "../../config/file/stackText";
-import { validate } from "../../config/validate";
+import { validate } from "../../platform/settings/validate";
 import { features } from "../../features";
 import { CiliumPolicies } from "../support/ciliumPolicies";
 import { completeText, exampleInput } from "../support/examples";

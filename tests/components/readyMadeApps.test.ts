@@ -2,9 +2,9 @@ import { App } from "../../components/app";
 import { registryCredentials } from "../../components/apps/registry";
 import { registryMirrors } from "../../components/talos/registries";
 import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/base/json";
-import { nodeMirrors } from "../../config/model/apps/readyMade";
-import { settingsSchema } from "../../config/sections/settings";
-import { validate } from "../../config/validate";
+import { nodeMirrors } from "../../config/model/nodes/mirrors";
+import { settingsSchema } from "../../config/sections/stackSchema";
+import { validate } from "../../platform/settings/validate";
 import { record } from "../support/record";
 import { settingsInput } from "../support/settings";
 

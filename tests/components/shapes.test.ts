@@ -3,7 +3,7 @@ import { renderedFiles } from "../../cli/deploy/render/renderedFiles";
 import { vendorProviders } from "../../components/machines/vendorProviders";
 import { isList, isObject, type Json, valueAt } from "../../config/base/json";
 import { siteLabelKey } from "../../config/base/kubernetes/siteLabel";
-import { validate } from "../../config/validate";
+import { validate } from "../../platform/settings/validate";
 import { features } from "../../features";
 import { exampleSections, recordStack, type Sections } from "../support/featureExamples";
 import { everything, ProgramGraph } from "../support/programGraph";

@@ -6,10 +6,10 @@ import { hostnamesOf } from "../../cli/health/verify/hostnames";
 import { rejectSuspendedByRestore } from "../../components/apps/deploymentHooks";
 import type { Call, Connection } from "../../components/kubernetes/connection";
 import { restoringAnnotation } from "../../config/model/apps/stopped";
-import { memoryOfApps } from "../../config/checks/applications/apps";
+import { memoryOfApps } from "../support/appMemory";
 import { type JsonObject, objectAt, textAt, valueAt } from "../../config/base/json";
 import { gatewayName } from "../../config/model/network/gatewayListeners";
-import { validate } from "../../config/validate";
+import { validate } from "../../platform/settings/validate";
 import { features } from "../../features";
 import { probedHostnames } from "../../features/monitoring/collection/collection";
 import {

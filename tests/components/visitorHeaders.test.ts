@@ -1,7 +1,7 @@
 import { hybridStack } from "../../api";
 import { objectAt, objectsAt, textAt } from "../../config/base/json";
 import { completeAppIn } from "../../config/model/apps/apps";
-import { validate } from "../../config/validate";
+import { validate } from "../../platform/settings/validate";
 import { features } from "../../features";
 import { completeNames, completeText, exampleInput } from "../support/examples";
 import { renderStack } from "../support/renderStack";

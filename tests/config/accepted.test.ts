@@ -1,5 +1,5 @@
 import { defaultVersions } from "../../catalog/images";
-import { validate } from "../../config/validate";
+import { validate } from "../../platform/settings/validate";
 import { homeNode, prodNodes, settings, settingsInput, vpsNode } from "../support/settings";
 import { homeCp1, moreVps, node, nodes, manyPorts, web } from "./fixture";
 

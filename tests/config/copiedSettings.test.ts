@@ -1,12 +1,17 @@
 import * as pulumi from "@pulumi/pulumi";
 import { offeredExemption } from "../../config/problems/exemption";
 import { restoreVariable } from "../../config/base/pulumi/restoreRun";
-import { copyProblems } from "../../config/copiedSettings";
+import { copyProblems as problemsOfCopy } from "../../config/copiedSettings";
 import { warn } from "../../config/problems/wording";
 import { parseStackFile } from "../../config/file/stackText";
-import { validate } from "../../config/validate";
+import { platformWith, validate } from "../../platform/settings/validate";
 import { features } from "../../features";
 import { completeNames, completeText, exampleNames, exampleText } from "../support/examples";
+import type { Settings } from "../../config/sections/settings";
+import { featureListOf } from "../../config/model/apps/inCode";
+
+const copyProblems = (settings: Settings) =>
+  problemsOfCopy(settings, platformWith(featureListOf(settings)));
 
 jest.mock("../../config/problems/wording", () => ({
   ...jest.requireActual<object>("../../config/problems/wording"),

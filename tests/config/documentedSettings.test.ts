@@ -3,7 +3,7 @@ import path from "node:path";
 import { parse } from "yaml";
 import { StackDocument } from "../../cli/commands/init/stackDocument";
 import { root } from "../../config/base/root";
-import { validate } from "../../config/validate";
+import { validate } from "../../platform/settings/validate";
 import { features } from "../../features";
 
 const textOf = (name: string): string => readFileSync(path.join(root, "docs", name), "utf8");

@@ -3,6 +3,7 @@ import { type ClusterSettings, validatedSettings } from "../../config/settingsIn
 import { recoveryVariable } from "../../config/base/pulumi/recoveryRun";
 import { exportedResources } from "../../config/base/pulumi/stackState";
 import { settingsInput } from "../support/settings";
+import { noPlatform } from "../../config/platform";
 
 jest.mock("../../config/base/pulumi/stackState", () => ({ exportedResources: jest.fn() }));
 
@@ -12,11 +13,11 @@ it("refuses a finding in settings in code, also if it is deployed, and only warn
   const target = "a1.cfargotunnel.com";
   const given = settingsInput({ dns: { target } }) as ClusterSettings;
   jest.mocked(exportedResources).mockReturnValue([]);
-  expect(() => validatedSettings(given)).toThrow("tunnels are not supported");
+  expect(() => validatedSettings(given, noPlatform)).toThrow("tunnels are not supported");
   jest.mocked(exportedResources).mockReturnValue([{ urn: "v1:Gateway::a", inputs: { target } }]);
-  expect(() => validatedSettings(given)).toThrow("tunnels are not supported");
+  expect(() => validatedSettings(given, noPlatform)).toThrow("tunnels are not supported");
   const env = jest.replaceProperty(process, "env", { ...process.env, [recoveryVariable]: "true" });
-  expect(validatedSettings(given).dns.target).toBe(target);
+  expect(validatedSettings(given, noPlatform).dns.target).toBe(target);
   expect(warn).toHaveBeenCalledWith(expect.stringMatching(/^settings.dns.target: .*tunnels/));
   env.restore();
 });

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { ConfigError } from "../../config/problems/configError";
-import { newestTalos } from "../../config/base/versions";
+import { newestTalos } from "../../catalog/talosVersions";
 import { loadConfig } from "../../config/load";
 import { findingLines, pathFinding } from "../../config/problems/finding";
 import { prodNodes, settings, settingsInput } from "../support/settings";

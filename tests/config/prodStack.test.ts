@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { parseSettings } from "../../config/stackSettings";
-import { validate } from "../../config/validate";
+import { validate } from "../../platform/settings/validate";
 import { prodNodes, settings } from "../support/settings";
 
 const text = readFileSync(join(__dirname, "../../Pulumi.prod.yaml"), "utf8");

@@ -1,4 +1,4 @@
-import { validate } from "../../config/validate";
+import { validate } from "../../platform/settings/validate";
 import { settingsInput } from "../support/settings";
 import { rejections } from "./rejections";
 

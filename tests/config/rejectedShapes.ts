@@ -1,5 +1,5 @@
 import { defaultVersions } from "../../catalog/images";
-import { settingsSchema } from "../../config/sections/settings";
+import { settingsSchema } from "../../config/sections/stackSchema";
 import { allSecretKeys } from "../../config/base/secrets/coreSecrets";
 import { node, nodes, web, type Rejection } from "./fixture";
 import { prodNodes } from "../support/settings";

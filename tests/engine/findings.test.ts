@@ -6,7 +6,7 @@ import { replaceVariable } from "../../config/base/pulumi/replaceRun";
 import { restoreVariable } from "../../config/base/pulumi/restoreRun";
 import { ConfigError } from "../../config/problems/configError";
 import type { Exemption } from "../../config/problems/exemption";
-import { validate } from "../../config/validate";
+import { validate } from "../../platform/settings/validate";
 import { features } from "../../features";
 import { configOf, dummySecrets } from "../../simulation/engine/dummyStack";
 import { EngineProject, root } from "../support/engine";

@@ -1,7 +1,7 @@
 import { hasSite } from "../../config/model/nodes/topology";
 import { neededCoreSecrets } from "../../config/model/cluster/neededSecrets";
 import { parseStackFile } from "../../config/file/stackText";
-import { validate } from "../../config/validate";
+import { validate } from "../../platform/settings/validate";
 import { features } from "../../features";
 import {
   completeNames,

@@ -1,15 +1,16 @@
 import { atHome } from "../../components/workloads/placement";
-import type { Plan, PlannedObject } from "../../config/model/features/plan";
+import type { Plan } from "../../config/model/features/plan";
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
 import {
   boundPolicy,
   deploymentObject,
   kubernetesObject,
+  type PlannedObject,
 } from "../../config/base/kubernetes/object";
 import { podsOfPlan } from "../../config/model/cluster/pods";
 import { memoryOnOneVps } from "../../config/model/cluster/memory";
 import { parseStackFile } from "../../config/file/stackText";
-import { validate } from "../../config/validate";
+import { validate } from "../../platform/settings/validate";
 import { features } from "../../features";
 import { completeNames, completeText } from "../support/examples";
 import { exampleSections } from "../support/featureExamples";

@@ -1,4 +1,4 @@
-import { validate } from "../../config/validate";
+import { validate } from "../../platform/settings/validate";
 import { rulesConfiguration } from "../../policies/engine/stackConfiguration";
 import { settingsInput } from "../support/settings";
 

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { resolveOwnNames } from "../../components/platform/ownNames";
 import type { Settings } from "../../config/sections/settings";
-import { validate } from "../../config/validate";
+import { validate } from "../../platform/settings/validate";
 import { features } from "../../features";
 import { exampleInput } from "./examples";
 import { record, type Recorded } from "./record";

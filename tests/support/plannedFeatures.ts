@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { Feature, Features } from "../../config/model/features/feature";
 import type { Plan } from "../../config/model/features/plan";
 import type { Settings } from "../../config/sections/settings";
-import { validate } from "../../config/validate";
+import { validate } from "../../platform/settings/validate";
 import { settingsInput } from "./settings";
 
 /** A made-up feature with an empty section and this plan. */

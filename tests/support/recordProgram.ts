@@ -126,7 +126,7 @@ export async function recordProgram(
   features?: Features,
 ): Promise<RecordedRun> {
   // Many tests import this file through a helper, and never run the program.
-  const { createProgram } = await import("../../components/program");
+  const { createProgram } = await import("../../program");
   const list = features ?? (await import("../../features")).features;
   await setMocks(
     {

@@ -1,11 +1,7 @@
 import type { z } from "zod";
 import { isRecord } from "../../config/base/values";
-import {
-  type HomeNodeSettings,
-  type Settings,
-  type VpsNodeSettings,
-  settingsSchema,
-} from "../../config/sections/settings";
+import type { HomeNodeSettings, Settings, VpsNodeSettings } from "../../config/sections/settings";
+import { settingsSchema } from "../../config/sections/stackSchema";
 
 /** The settings of a stack file before the schema adds defaults. */
 export type SettingsInput = z.input<typeof settingsSchema>;

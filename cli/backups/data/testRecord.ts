@@ -1,4 +1,4 @@
-import { backupNamespace } from "../../../config/model/backups/server";
+import { backupNamespace } from "../../../config/model/backups/volumeServers";
 import type { ConfigMap } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { StackContext } from "../../stack/context";
 

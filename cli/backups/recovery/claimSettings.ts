@@ -1,7 +1,8 @@
 import { inferenceNamespace, modelsClaim } from "../../../components/inference/names";
 import { appsIn } from "../../../config/model/apps/resolved";
 import { volumeName } from "../../../config/model/apps/names";
-import { hcloudStorageClass, homeClassOfVolume } from "../../../config/model/storage/volumeClasses";
+import { hcloudStorageClass } from "../../../config/model/storage/volumeClasses";
+import { homeClassOfVolume } from "../../../config/model/apps/volumeClasses";
 import type { Settings } from "../../../config/sections/settings";
 
 interface ClaimSetting {

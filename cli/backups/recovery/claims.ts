@@ -3,7 +3,7 @@ import { mergeJson, objectAt } from "../../../config/base/json";
 import { fieldManager } from "../../../config/base/kubernetes/fieldManager";
 import { parseQuantity } from "../../../config/base/quantity";
 import { uniqueBy } from "../../../config/base/uniqueBy";
-import { allowancesOf } from "../../../config/model/cluster/clusterAllowances";
+import { allowancesOf } from "../../../config/model/apps/allowances";
 import { hetznerClasses, roomOfClaim } from "../../stack/cluster/hetznerClaims";
 import {
   nameOf,

@@ -3,7 +3,7 @@ import { platformSecret } from "../../../components/backup/names";
 import { statedValues } from "../../../components/keys/storedValues";
 import { ageKey, ageKeyPair } from "../../../config/base/secrets/ageIdentity";
 import { archiveKey, archiveKeySecret } from "../../../config/model/backups/archive";
-import { backupNamespace } from "../../../config/model/backups/server";
+import { backupNamespace } from "../../../config/model/backups/volumeServers";
 import { deriveKey } from "../../../config/base/secrets/derive";
 import { keyNumberOf } from "../../../config/sections/keyNumbers";
 import { seedIn } from "../../../config/deployed/state/seed";

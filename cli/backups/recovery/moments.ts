@@ -1,5 +1,6 @@
 import { appsIn } from "../../../config/model/apps/resolved";
-import { directoryIn, placeOf, sharedDirectoriesOf } from "../../../config/model/apps/shares";
+import { directoryIn, placeOf } from "../../../config/model/storage/shares";
+import { sharedDirectoriesOf } from "../../../config/model/storage/sharedDirectories";
 import { messageOf } from "../../../config/base/messageOf";
 import { FixableError } from "../../../config/base/fixableError";
 import type { Settings } from "../../../config/sections/settings";

@@ -5,7 +5,7 @@ import { databaseLabel } from "../../../config/model/cluster/claimBackups";
 import { coreNamespaces } from "../../../config/model/cluster/installedParts";
 import { objectsJob } from "../../../config/model/backups/objects";
 import { recordName, recordNamespace } from "../../../config/base/pulumi/restoreRun";
-import { backupNamespace } from "../../../config/model/backups/server";
+import { backupNamespace } from "../../../config/model/backups/volumeServers";
 import {
   admissionPolicy,
   cel,

@@ -1,11 +1,7 @@
 import { posix } from "node:path";
 import { appsIn } from "../../../config/model/apps/resolved";
-import {
-  directoryIn,
-  exportsOf,
-  placeOf,
-  sharedDirectoriesOf,
-} from "../../../config/model/apps/shares";
+import { directoryIn, exportsOf, placeOf } from "../../../config/model/storage/shares";
+import { sharedDirectoriesOf } from "../../../config/model/storage/sharedDirectories";
 import { savedDirectoriesOf } from "../../../config/model/backups/shareBackups";
 import { savedDirectoryMark } from "../../../config/model/cluster/claimBackups";
 import { objectAt } from "../../../config/base/json";

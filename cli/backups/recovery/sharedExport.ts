@@ -2,13 +2,11 @@ import { posix } from "node:path";
 import { FixableError } from "../../../config/base/fixableError";
 import { isOnMachine, shareKey } from "../../../config/model/storage/machineShares";
 import { appsIn } from "../../../config/model/apps/resolved";
+import { exportsOf, machineSharesOf, placeOf } from "../../../config/model/storage/shares";
 import {
-  exportsOf,
   inheritedBackupsOf,
-  machineSharesOf,
-  placeOf,
   sharedDirectoriesOf,
-} from "../../../config/model/apps/shares";
+} from "../../../config/model/storage/sharedDirectories";
 import {
   savedDirectoriesOf,
   savedExportsOf,

@@ -1,5 +1,5 @@
 import { FixableError } from "../../../config/base/fixableError";
-import { backupNamespace } from "../../../config/model/backups/server";
+import { backupNamespace } from "../../../config/model/backups/volumeServers";
 import type { CronJob } from "../../../config/base/kubernetes/kinds/builtIn";
 import { Application } from "../../stack/cluster/application";
 import { runStep } from "../../stack/cluster/job";

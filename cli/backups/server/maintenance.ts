@@ -1,5 +1,6 @@
 import { type Connection, ignoreNotFound } from "../../../components/kubernetes/connection";
-import { backupNamespace, maintenanceName } from "../../../config/model/backups/server";
+import { maintenanceName } from "../../../config/model/backups/server";
+import { backupNamespace } from "../../../config/model/backups/volumeServers";
 import { objectAt, objectsAt } from "../../../config/base/json";
 import type {
   ContainerStatus,

@@ -5,7 +5,7 @@ import { backupSchema } from "../../../config/sections/backup";
 import type { BucketSettings } from "../../../config/sections/bucket";
 import { withFilesBeside } from "../../../config/file/filesBeside";
 import { readParsedStack, sharedStackFileAt } from "../../../config/file/stackFile";
-import { fullKey } from "../../../config/file/stackKeys";
+import { fullKey } from "../../../config/file/configKeys";
 import { stackNames } from "../../../config/base/pulumi/stackNames";
 import { valueAt } from "../../../config/base/values";
 import { BackupError } from "../../stack/bucket/backupError";

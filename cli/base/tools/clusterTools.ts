@@ -1,5 +1,6 @@
 import { isSimulated } from "../../../config/base/pulumi/simulatedRun";
-import { oldestOf, talosctlFor, talosReleaseOf } from "../../../config/base/versions";
+import { oldestOf } from "../../../config/base/versions";
+import { talosctlFor, talosReleaseOf } from "../../../catalog/talosVersions";
 import { install } from "./install";
 import { type Installation, UnavailableToolError } from "./installation";
 import { newerEtcdutl, newerTalosctl, toolOf } from "./recipes";

@@ -2,7 +2,7 @@ import path from "node:path";
 import { isInsideLab, isSimulated } from "../../../config/base/pulumi/simulatedRun";
 import { projectDirectory } from "../../../config/base/root";
 import { shellWord } from "../../../config/base/shell";
-import { newestTalos } from "../../../config/base/versions";
+import { newestTalos } from "../../../catalog/talosVersions";
 import { Progress } from "../terminal/progress";
 import { installEtcdutl, installTalosctl } from "./clusterTools";
 import { install } from "./install";

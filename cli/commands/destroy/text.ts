@@ -1,5 +1,5 @@
 import { shareName } from "../../../config/model/storage/machineShares";
-import { machineSharesOf } from "../../../config/model/apps/shares";
+import { machineSharesOf } from "../../../config/model/storage/shares";
 import { createBill, totalEuros } from "../../../config/model/cost/bill";
 import type { Billable } from "../../../config/model/cost/billable";
 import { textAt, valueAt } from "../../../config/base/json";

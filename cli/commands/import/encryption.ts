@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { FixableError } from "../../../config/base/fixableError";
 import { PassphraseCipher } from "../../../config/base/secrets/passphraseCipher";
-import type { ParsedStackFile } from "../../../config/file/parsedStackFile";
+import type { ParsedStackFile } from "../../../platform/stackFile/parsedStackFile";
 import { parseYaml } from "../../../config/file/yamlText";
 import { UsageError } from "../../base/command/exitCodes";
 import { withTemporaryFolder } from "../../../config/base/temporaryFolder";

@@ -3,7 +3,7 @@ import path from "node:path";
 import { marksIn } from "../../../config/checks/input/markedValues";
 import { projectDirectory } from "../../../config/base/root";
 import { readParsedStack, readStackFile } from "../../../config/file/stackFile";
-import type { ParsedStackFile } from "../../../config/file/parsedStackFile";
+import type { ParsedStackFile } from "../../../platform/stackFile/parsedStackFile";
 import { textOrEmpty, valueAt } from "../../../config/base/values";
 import { isMisdecoded } from "../../../config/base/text";
 import { features } from "../../../features";

@@ -1,6 +1,6 @@
 import { readyMadeEntries, type ReadyMadeName } from "../../../catalog/apps/entries";
 import { lanNodesOf } from "../../../config/model/apps/lanAddress";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { features } from "../../../features";
 import type { Interview } from "../../deploy/interview/interview";
 import { isNone, refuseIdle } from "./answers";

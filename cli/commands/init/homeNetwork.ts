@@ -4,7 +4,7 @@ import { overlappingNetworks } from "../../../config/checks/network/networks";
 import { contains, networkOf, overlap } from "../../../config/base/cidr";
 import { ipv4, ipv4Cidr } from "../../../config/sections/values/formats";
 import { formatValue } from "../../../config/problems/problem";
-import { settingsSchema } from "../../../config/sections/settings";
+import { settingsSchema } from "../../../config/sections/stackSchema";
 import { UnavailableError } from "../../base/unavailableError";
 import { InvalidAnswer, listIn, parseAnswer, refuseProblems } from "../../deploy/interview/answers";
 import type { Interview } from "../../deploy/interview/interview";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { FixableError } from "../../../config/base/fixableError";
-import { settingsSchema } from "../../../config/sections/settings";
+import { settingsSchema } from "../../../config/sections/stackSchema";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
 import { UsageError } from "../../base/command/exitCodes";

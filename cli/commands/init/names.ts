@@ -1,5 +1,5 @@
 import { certificatesSchema } from "../../../config/sections/certificates";
-import { privateNameMessage } from "../../../config/checks/applications/hostnames";
+import { privateNameMessage } from "../../../config/checks/dns/privateNames";
 import { placeholderProblems } from "../../../config/checks/input/placeholders";
 import { dnsName } from "../../../config/sections/values/formats";
 import { InvalidAnswer, parseAnswer, refuseProblems } from "../../deploy/interview/answers";

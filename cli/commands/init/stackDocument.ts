@@ -6,7 +6,7 @@ import type { PassphraseCipher } from "../../../config/base/secrets/passphraseCi
 import { hasVendor } from "../../../config/model/nodes/topology";
 import { packageDirectory } from "../../../config/base/root";
 import type { NodeSettings, Site } from "../../../config/sections/settings";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { features } from "../../../features";
 import { suggestedApps, suggestedLogin } from "./suggestions";
 

@@ -1,10 +1,10 @@
 import { stringify } from "yaml";
 import { readyMadeEntries, type ReadyMadeName } from "../../../catalog/apps/entries";
 import { lanNodesOf, lanPortsFor } from "../../../config/model/apps/lanAddress";
-import { privateNameMessage } from "../../../config/checks/applications/hostnames";
+import { privateNameMessage } from "../../../config/checks/dns/privateNames";
 import { factsOf } from "../../../config/model/apps/readyMadeSettings";
 import { topologyOf } from "../../../config/model/nodes/topology";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { textOrEmpty, valueAt } from "../../../config/base/values";
 import { features } from "../../../features";
 

@@ -3,7 +3,7 @@ import path from "node:path";
 import { defaultVersions } from "../../../catalog/images";
 import { readParsedStack } from "../../../config/file/stackFile";
 import { textOrEmpty, valueAt } from "../../../config/base/values";
-import { defaultTalosFor } from "../../../config/base/versions";
+import { defaultTalosFor } from "../../../catalog/talosVersions";
 import { linuxProblem } from "../../base/lab/linux";
 import { table } from "../../base/terminal/table";
 import { type Backend, describeBackend } from "../../deploy/interview/backend";

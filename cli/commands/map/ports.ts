@@ -1,7 +1,7 @@
 import { firewallRules } from "../../../components/machines/firewallRules";
 import { publishedPorts } from "../../../components/gateway/publishedPorts";
 import { appsIn } from "../../../config/model/apps/resolved";
-import { featurePortsOf, portText, publishedPortsOf } from "../../../config/model/apps/ports";
+import { featurePortsOf, portText, publishedPortsOf } from "../../../config/model/network/ports";
 import { isHomeOnly } from "../../../config/model/network/homeAccess";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import type { Settings, Site } from "../../../config/sections/settings";

@@ -1,7 +1,7 @@
 import { appsIn } from "../../../config/model/apps/resolved";
 import { isStopped } from "../../../config/model/apps/stopped";
 import { totalEuros } from "../../../config/model/cost/bill";
-import { featureHostnames } from "../../../config/model/apps/apps";
+import { featureHostnames } from "../../../config/model/network/gatewayListeners";
 import { isHomeOnly } from "../../../config/model/network/homeAccess";
 import { hetznerPrices } from "../../../config/model/cost/hetznerPrices";
 import type { Settings } from "../../../config/sections/settings";

@@ -10,7 +10,7 @@ import { formatValue } from "../../../config/problems/problem";
 import type { AnyShare } from "../../../config/sections/sharedStorage";
 import { readStackFile } from "../../../config/file/stackFile";
 import { parseStackFile } from "../../../config/file/stackText";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { isRecord, textOrEmpty, valueAt } from "../../../config/base/values";
 import { features } from "../../../features";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";

@@ -9,7 +9,8 @@ import { factsVariable, parseFacts } from "../../../config/base/pulumi/runFacts"
 import { refuseMisreadValues } from "../../../config/file/rewriteGuard";
 import type { Settings } from "../../../config/sections/settings";
 import { readParsedStack, readStackFile } from "../../../config/file/stackFile";
-import { parseSection, parseStackFile } from "../../../config/file/stackText";
+import { parseStackFile } from "../../../config/file/stackText";
+import { parseSection } from "../../../config/file/configKeys";
 import { features } from "../../../features";
 import { policyKey } from "../../../policies/engine/stackFileLine";
 import { dummyStackFile, refuseSecretsInClear } from "../../../simulation/engine/dummyStack";

@@ -1,6 +1,6 @@
 import { schematic, snapshotLabels } from "../../../components/talos/schematic";
 import { withDefaultTalos } from "../../../config/model/nodes/defaultTalos";
-import { settingsSchema } from "../../../config/sections/settings";
+import { settingsSchema } from "../../../config/sections/stackSchema";
 import { parseStackFile } from "../../../config/file/stackText";
 import { validParts } from "../../../config/sections/values/validParts";
 import { valueAt } from "../../../config/base/values";

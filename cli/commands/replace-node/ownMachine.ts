@@ -4,7 +4,7 @@ import {
   refusalText,
 } from "../../../components/machines/own/installation";
 import { shareName } from "../../../config/model/storage/machineShares";
-import { machineSharesOf } from "../../../config/model/apps/shares";
+import { machineSharesOf } from "../../../config/model/storage/shares";
 import { type MachineKeys, machineKeysOf } from "../../../config/deployed/state/nodes";
 import { isOwnMachine } from "../../../config/model/nodes/topology";
 import type { NodeContext } from "../../deploy/nodes/context";

@@ -4,7 +4,7 @@ import type {
 } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { App } from "../../../config/model/apps/app";
 import { appsIn } from "../../../config/model/apps/resolved";
-import { sharedDirectoriesOf } from "../../../config/model/apps/shares";
+import { sharedDirectoriesOf } from "../../../config/model/storage/sharedDirectories";
 import { inventoryOf } from "../../../config/model/backups/inventory";
 import { isUntainted } from "../../../config/model/nodes/topology";
 import { csiDrivers, siteOfClass } from "../../../config/model/storage/volumeClasses";

@@ -5,7 +5,7 @@ import {
 } from "../../../config/model/storage/machineShares";
 import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import { emptySharesOf } from "../../../config/model/apps/shareChecks";
-import { exportsOf, machineSharesOf, placeOf } from "../../../config/model/apps/shares";
+import { exportsOf, machineSharesOf, placeOf } from "../../../config/model/storage/shares";
 import { savedClaimName, sharedClaimName } from "../../../config/model/storage/sharedVolume";
 import type { AnyShare } from "../../../config/sections/sharedStorage";
 import { claimNamesOf } from "../../stack/cluster/objects";

@@ -1,5 +1,5 @@
 import type { Change } from "../../../config/problems/fix";
-import { fullKey } from "../../../config/file/stackKeys";
+import { fullKey } from "../../../config/file/configKeys";
 import { extended } from "../../stack/context";
 import { changeSettings } from "../../stack/project/editWithPulumi";
 import { StackSecrets } from "../../stack/project/stackSecrets";

@@ -1,5 +1,5 @@
 import { joinSealingKeys } from "../../../config/base/secrets/sealingKeys";
-import { fullKey } from "../../../config/file/stackKeys";
+import { fullKey } from "../../../config/file/configKeys";
 import type { StackContext } from "../../stack/context";
 import type { StackSecrets } from "../../stack/project/stackSecrets";
 

@@ -1,5 +1,5 @@
 import { FixableError } from "../../../config/base/fixableError";
-import { fullKey } from "../../../config/file/stackKeys";
+import { fullKey } from "../../../config/file/configKeys";
 import { exitCodes } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";
 import { generateSealingKeys } from "../../stack/project/sealingKeys";

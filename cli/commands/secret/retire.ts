@@ -8,7 +8,7 @@ import {
   type SealingKey,
   sealingSecretName,
 } from "../../../config/base/secrets/sealingKeys";
-import { fullKey } from "../../../config/file/stackKeys";
+import { fullKey } from "../../../config/file/configKeys";
 import { exitCodes } from "../../base/command/exitCodes";
 import { printable } from "../../base/terminal/printable";
 import { qualifiedName, secretText } from "../../stack/cluster/objects";

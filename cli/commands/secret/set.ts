@@ -1,7 +1,7 @@
 import { nearest } from "../../../config/base/nearest";
 import { coreSecrets, type SecretSpec } from "../../../config/base/secrets/coreSecrets";
 import { certifiedFingerprint, sealingKeysIn } from "../../../config/base/secrets/sealingKeys";
-import { fullKey, shortKey } from "../../../config/file/stackKeys";
+import { fullKey, shortKey } from "../../../config/file/configKeys";
 import { features } from "../../../features";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { StackSecrets } from "../../stack/project/stackSecrets";

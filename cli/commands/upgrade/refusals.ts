@@ -9,11 +9,9 @@ import {
   minorDistance,
   minorOf,
   parseVersion,
-  supportedVersions,
   tagOf,
-  talosReleaseOf,
-  versionObstacle,
 } from "../../../config/base/versions";
+import { supportedVersions, talosReleaseOf, versionObstacle } from "../../../catalog/talosVersions";
 import { needsGpuConsent } from "../../../config/model/nodes/labels";
 import { gpuRisk } from "../../deploy/nodes/preparation";
 import type { RunningNode } from "../../deploy/nodes/runningVersions";

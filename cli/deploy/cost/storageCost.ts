@@ -3,7 +3,7 @@ import { sum } from "../../../config/base/sum";
 import { allowanceBillables } from "../../../config/model/cost/allowanceCost";
 import type { Billable } from "../../../config/model/cost/billable";
 import { volumeGb } from "../../../config/model/cost/quantity";
-import { allowancesOf } from "../../../config/model/cluster/clusterAllowances";
+import { allowancesOf } from "../../../config/model/apps/allowances";
 import { allowanceKey, hetznerClassesOf } from "../../../config/model/storage/allowances";
 import type { Settings } from "../../../config/sections/settings";
 

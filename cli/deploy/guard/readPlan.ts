@@ -3,7 +3,7 @@ import { z } from "zod";
 import { stackSchemaOf } from "../../../config/sections/stackSchema";
 import { ownCostsOf } from "../../../config/model/cost/ownersBill";
 import { policyIn } from "../../../config/sections/policy";
-import { parseSection } from "../../../config/file/stackText";
+import { parseSection } from "../../../config/file/configKeys";
 import { isRecord } from "../../../config/base/values";
 import { features } from "../../../features";
 import { dueChanges } from "../../../migrations/steps";

@@ -7,7 +7,7 @@ import type {
 import { skippedSteps } from "../../../config/base/pulumi/skippedSteps";
 import type { ExportedState } from "../../../config/base/pulumi/state";
 import type { JsonObject } from "../../../config/base/json";
-import { fullKey, namespace, shortKey } from "../../../config/file/stackKeys";
+import { fullKey, namespace, shortKey } from "../../../config/file/configKeys";
 import type { Settings } from "../../../config/sections/settings";
 import { stackSchemaOf } from "../../../config/sections/stackSchema";
 import { parseSettings } from "../../../config/stackSettings";

@@ -1,11 +1,10 @@
 import { resolveApp } from "../../../config/model/apps/resolve";
 import { resolvedAppsOf } from "../../../config/model/apps/resolved";
+import { distinctExports, exportsOf } from "../../../config/model/storage/shares";
 import {
-  distinctExports,
-  exportsOf,
   inheritedBackupsOf,
   sharedDirectoriesOf,
-} from "../../../config/model/apps/shares";
+} from "../../../config/model/storage/sharedDirectories";
 import { backupPrefix } from "../../../config/model/backups/destination";
 import { inventoryOf } from "../../../config/model/backups/inventory";
 import type { DataEntry } from "../../../config/model/backups/dataEntry";

@@ -4,7 +4,7 @@ import { stackSchemaOf } from "../../../config/sections/stackSchema";
 import { isList, isObject, type Json, type JsonObject, textAt } from "../../../config/base/json";
 import type { DecryptedConfig } from "../../../config/base/pulumi/cli";
 import { readStackFile } from "../../../config/file/stackFile";
-import { parseSection } from "../../../config/file/stackText";
+import { parseSection } from "../../../config/file/configKeys";
 import { features } from "../../../features";
 import type { StackContext } from "../../stack/context";
 import type { KeyEdit, PreviewEvents } from "./events";

@@ -2,7 +2,8 @@ import { isIPv4 } from "node:net";
 import { type Json, objectsAt, textAt } from "../../../config/base/json";
 import { uniqueBy } from "../../../config/base/uniqueBy";
 import { terminatesTls } from "../../../config/model/network/gatewayListeners";
-import { homeAccessOf, homeHostnames } from "../../../config/model/network/homeAccess";
+import { homeHostnames } from "../../../config/model/network/homeAccess";
+import { homeAccessOf } from "../../../platform/homeAccess/model";
 import {
   gatewayNames,
   gatewayRecord,

@@ -1,12 +1,11 @@
 import { cilium, oldestKubernetesOfCilium } from "../../../catalog/cilium";
 import type { ClusterVersions } from "../../../config/deployed/state/versions";
+import { isOlder, minorOf } from "../../../config/base/versions";
 import {
   endOfKubernetesSupport,
-  isOlder,
-  minorOf,
   newestTalos,
   talosReleaseOf,
-} from "../../../config/base/versions";
+} from "../../../catalog/talosVersions";
 
 interface RunningCluster {
   readonly stack: string;

@@ -44,9 +44,12 @@ import { flavors } from "../../../components/vault/flavors";
 import { vaultValues } from "../../../components/vault/values";
 import { mergeValues } from "../../../config/base/values";
 import { hasOtherLocations } from "../../../config/model/nodes/labels";
-import { listenerHostnames } from "../../../config/model/apps/apps";
 import { failureImpactSummary } from "../../../config/model/cluster/failureImpact";
-import { hasTenants, tenantListenersOf } from "../../../config/model/network/gatewayListeners";
+import {
+  hasTenants,
+  listenerHostnames,
+  tenantListenersOf,
+} from "../../../config/model/network/gatewayListeners";
 import { clusterMtu, type MtuChain } from "../../../config/model/network/mtuChain";
 import { placementOf } from "../../../config/model/nodes/placement";
 import { withReadyMade } from "../../../config/model/apps/readyMadeSettings";

@@ -4,7 +4,7 @@ import { type Json, objectAt, textAt } from "../../../config/base/json";
 import { factsVariable, parseFacts } from "../../../config/base/pulumi/runFacts";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { readParsedStack } from "../../../config/file/stackFile";
-import { parseSection } from "../../../config/file/stackText";
+import { parseSection } from "../../../config/file/configKeys";
 import { policyKey } from "../../../policies/engine/stackFileLine";
 import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
 import { migratesVariable } from "../../../migrations/steps";

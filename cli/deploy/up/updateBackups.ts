@@ -3,7 +3,7 @@ import { FixableError } from "../../../config/base/fixableError";
 import type { ResourceChange } from "../../../config/base/pulumi/protectionRequest";
 import { waiverText } from "../../../config/base/pulumi/skippedSteps";
 import { appsIn } from "../../../config/model/apps/resolved";
-import { sharedDirectoriesOf } from "../../../config/model/apps/shares";
+import { sharedDirectoriesOf } from "../../../config/model/storage/sharedDirectories";
 import { dataPlaceOf, hasBackup, lostPlaceOf } from "../../../config/model/backups/databaseServers";
 import { inventoryOf } from "../../../config/model/backups/inventory";
 import { type Json, textAt } from "../../../config/base/json";

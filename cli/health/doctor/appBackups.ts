@@ -1,11 +1,8 @@
 import { backedUpPaths } from "../../../components/apps/volumeBackup";
 import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import { appsIn } from "../../../config/model/apps/resolved";
-import {
-  backupNamespace,
-  backupSites,
-  maintenanceName,
-} from "../../../config/model/backups/server";
+import { backupSites, maintenanceName } from "../../../config/model/backups/server";
+import { backupNamespace } from "../../../config/model/backups/volumeServers";
 import { messageOf } from "../../../config/base/messageOf";
 import { namespace as bucketsNamespace } from "../../../features/buckets/requests";
 import { nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";

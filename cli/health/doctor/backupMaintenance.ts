@@ -1,6 +1,6 @@
 import { allRepositories } from "../../../components/backup/scripts";
 import type { CronJob } from "../../../config/base/kubernetes/kinds/builtIn";
-import { backupNamespace } from "../../../config/model/backups/server";
+import { backupNamespace } from "../../../config/model/backups/volumeServers";
 import { variablesOfCronJob } from "../../stack/cluster/cronJob";
 import { type BackupObjects, type BackupVerdict, isFault } from "../backupJudge";
 import { runAgain } from "../backupSteps";

@@ -5,7 +5,7 @@ import {
   type Refusal,
 } from "../../../components/machines/own/installation";
 import { plannedSettings } from "../../stack/state/clusterVersions";
-import { machineSharesOf } from "../../../config/model/apps/shares";
+import { machineSharesOf } from "../../../config/model/storage/shares";
 import { isOwnMachine, type MachineNode } from "../../../config/model/nodes/topology";
 import { bootstrapOf } from "../../stack/state/resources";
 import { stoppedText } from "../../stack/vendors/deadDisk";

@@ -1,11 +1,10 @@
 import { changeCommand } from "../../../config/problems/fix";
+import { isOlder, minorOf } from "../../../config/base/versions";
 import {
   endOfKubernetesSupport,
-  isOlder,
-  minorOf,
   newestTalos,
   talosReleaseOf,
-} from "../../../config/base/versions";
+} from "../../../catalog/talosVersions";
 import { runningVersionsOf } from "../../stack/state/clusterVersions";
 import { type Check, type Finding, ok, warning } from "../checks/check";
 

@@ -5,13 +5,8 @@ import {
   oldestSafeEngine,
 } from "../../../config/base/pulumi/engineVersion";
 import { projectDirectory } from "../../../config/base/root";
-import {
-  isOlder,
-  minorDistance,
-  previousTalos,
-  supportedNode,
-  versionIn,
-} from "../../../config/base/versions";
+import { isOlder, minorDistance, supportedNode, versionIn } from "../../../config/base/versions";
+import { previousTalos } from "../../../catalog/talosVersions";
 import { requiredTalosctl } from "../../base/tools/clusterTools";
 import { pathCommand } from "../../base/tools/ensureTools";
 import { nodeAdvisory } from "../../base/tools/nodeAdvisory";

@@ -2,7 +2,7 @@ import { defaultStorageClass } from "../../../components/platform/defaultStorage
 import type { Event } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { PostgresCluster } from "../../../config/base/kubernetes/kinds/cloudNativePg";
 import { databaseLabel } from "../../../config/model/cluster/claimBackups";
-import { allowancesOf } from "../../../config/model/cluster/clusterAllowances";
+import { allowancesOf } from "../../../config/model/apps/allowances";
 import { allowanceLabel } from "../../../config/model/storage/allowanceQuota";
 import {
   allowanceKey,

@@ -1,4 +1,5 @@
-import { backupNamespace, maintenanceName } from "../../../config/model/backups/server";
+import { maintenanceName } from "../../../config/model/backups/server";
+import { backupNamespace } from "../../../config/model/backups/volumeServers";
 import { retentionJob } from "../../../features/postgres/databases";
 import { ageText } from "../../base/terminal/amounts";
 import { nameOf } from "../../stack/cluster/objects";

@@ -7,7 +7,7 @@ import type {
   Pod,
 } from "../../../config/base/kubernetes/kinds/builtIn";
 import { shareName } from "../../../config/model/storage/machineShares";
-import { type Exports, machineSharesOf } from "../../../config/model/apps/shares";
+import { type Exports, machineSharesOf } from "../../../config/model/storage/shares";
 import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { machineStorageClass } from "../../../config/model/storage/volumeClasses";
 import { savedClaimName } from "../../../config/model/storage/sharedVolume";

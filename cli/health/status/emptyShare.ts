@@ -1,6 +1,6 @@
 import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import { emptySharesOf } from "../../../config/model/apps/shareChecks";
-import { exportsOf, placeOf } from "../../../config/model/apps/shares";
+import { exportsOf, placeOf } from "../../../config/model/storage/shares";
 import { savedClaimName } from "../../../config/model/storage/sharedVolume";
 import { namespaceOf } from "../../stack/cluster/objects";
 import type { StatusContext } from "./context";

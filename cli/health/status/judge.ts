@@ -1,5 +1,5 @@
 import { shareName } from "../../../config/model/storage/machineShares";
-import { machineSharesOf } from "../../../config/model/apps/shares";
+import { machineSharesOf } from "../../../config/model/storage/shares";
 import { resolvedAppsOf } from "../../../config/model/apps/resolved";
 import { coreNamespaces, namespaceOwners } from "../../../config/model/cluster/installedParts";
 import { judgeEntry, judgeNamespace } from "./applications";

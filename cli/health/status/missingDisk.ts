@@ -1,7 +1,7 @@
 import { charts } from "../../../catalog";
 import { isReady } from "../../../components/kubernetes/readiness";
 import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
-import { machineSharesOf } from "../../../config/model/apps/shares";
+import { machineSharesOf } from "../../../config/model/storage/shares";
 import { isOwnMachine } from "../../../config/model/nodes/topology";
 import { machineVolumesDirectory } from "../../../config/model/storage/volumeClasses";
 import { savedClaimName, savedNameIn } from "../../../config/model/storage/sharedVolume";

@@ -3,7 +3,7 @@ import type { HttpRoute } from "../../../config/base/kubernetes/kinds/gatewayApi
 import type { Condition, KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import type { App } from "../../../config/model/apps/app";
 import { serviceOf } from "../../../config/model/apps/external";
-import { portsOf, publishedPortsOf } from "../../../config/model/apps/ports";
+import { portsOf, publishedPortsOf } from "../../../config/model/network/ports";
 import {
   gatewayName,
   gatewayNamespace,

@@ -29,14 +29,14 @@ import type {
 import type { KnativeService } from "../../../config/base/kubernetes/kinds/knative";
 import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import { recordName, recordNamespace } from "../../../config/base/pulumi/restoreRun";
-import { backupNamespace } from "../../../config/model/backups/server";
+import { backupNamespace } from "../../../config/model/backups/volumeServers";
 import { type JsonObject, objectsAt } from "../../../config/base/json";
 import { tenantLabel } from "../../../config/base/kubernetes/tenantLabel";
 import { namespace as databaseNamespace } from "../../../features/postgres/databases";
 import { once } from "../../base/once";
 import { databasesPath, findNamed, labelOf, namespaceOf } from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
-import type { Exports } from "../../../config/model/apps/shares";
+import type { Exports } from "../../../config/model/storage/shares";
 import { Clocks, type Timing } from "./clocks";
 import { type DiskUse, readDisks, readShares } from "./disks";
 

@@ -8,9 +8,9 @@ import {
   stringify,
   type YAMLSeq,
 } from "yaml";
-import { fullKey } from "../../../config/file/stackKeys";
+import { fullKey } from "../../../config/file/configKeys";
 import { parseStackFile } from "../../../config/file/stackText";
-import type { ParsedStackFile } from "../../../config/file/parsedStackFile";
+import type { ParsedStackFile } from "../../../platform/stackFile/parsedStackFile";
 import { isRecord, valueAt, valueAtPath } from "../../../config/base/values";
 import { parseYaml, type Path } from "../../../config/file/yamlText";
 import { features } from "../../../features";

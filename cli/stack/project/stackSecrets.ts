@@ -3,7 +3,7 @@ import { ConfigError } from "../../../config/problems/configError";
 import { runPulumi } from "../../../config/base/pulumi/process";
 import { isEncrypted } from "../../../config/base/secrets/coreSecrets";
 import { readParsedStack } from "../../../config/file/stackFile";
-import type { ParsedStackFile } from "../../../config/file/parsedStackFile";
+import type { ParsedStackFile } from "../../../platform/stackFile/parsedStackFile";
 import { features } from "../../../features";
 import type { StackContext } from "../context";
 import { editWithPulumi } from "./editWithPulumi";

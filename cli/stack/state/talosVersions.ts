@@ -1,4 +1,4 @@
-import { defaultTalosFor, newestTalos, previousTalos } from "../../../config/base/versions";
+import { defaultTalosFor, newestTalos, previousTalos } from "../../../catalog/talosVersions";
 import { textOrEmpty, valueAt } from "../../../config/base/values";
 import { deployedVersions } from "../../../config/deployed/state/versions";
 import { readParsedStack, readStackFile } from "../../../config/file/stackFile";

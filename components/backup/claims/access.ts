@@ -1,11 +1,11 @@
 import { databaseLabel } from "../../../config/model/cluster/claimBackups";
 import { reportsConfigMap } from "../../../config/model/backups/reports";
-import { backupNamespace } from "../../../config/model/backups/server";
-import type { PlannedObject } from "../../../config/model/features/plan";
+import { backupNamespace } from "../../../config/model/backups/volumeServers";
 import { ciliumPolicy, clusterwidePolicy } from "../../../config/base/kubernetes/ciliumPolicy";
 import {
   boundPolicy,
   kubernetesObject,
+  type PlannedObject,
   type RoleRule,
 } from "../../../config/base/kubernetes/object";
 import { boundRole } from "../../../config/base/kubernetes/roles";

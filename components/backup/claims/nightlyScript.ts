@@ -1,5 +1,5 @@
 import { reportsConfigMap } from "../../../config/model/backups/reports";
-import { backupNamespace } from "../../../config/model/backups/server";
+import { backupNamespace } from "../../../config/model/backups/volumeServers";
 import { fieldManager } from "../../../config/base/kubernetes/fieldManager";
 import { scriptFile } from "../../../config/base/kubernetes/scriptFile";
 import { sharesNamespace } from "../../../config/sections/sharedStorage";

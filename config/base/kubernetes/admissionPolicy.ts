@@ -1,5 +1,4 @@
-import type { PlannedObject } from "../../model/features/plan";
-import { boundPolicy, type LabelSelector } from "./object";
+import { boundPolicy, type LabelSelector, type PlannedObject } from "./object";
 
 /** Resources of one API group, in every version. */
 export interface Resources {

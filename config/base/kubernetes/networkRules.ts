@@ -1,4 +1,4 @@
-import type { AppPort } from "../../model/apps/ports";
+import type { AppPort } from "../../model/network/ports";
 import { privateNetworks } from "../specialNetworks";
 
 /* Parts of CiliumNetworkPolicies that applications and tenants share. */

@@ -1,5 +1,4 @@
 import type { types } from "@pulumi/kubernetes";
-import type { PlannedObject } from "../../model/features/plan";
 import type { Part, ValidFields } from "./fields";
 
 interface Kinds {
@@ -80,3 +79,19 @@ export type ContainerSpec = Part<types.input.core.v1.Container>;
 export type LabelSelector = Part<types.input.meta.v1.LabelSelector>;
 export type ServiceSpec = Part<types.input.core.v1.ServiceSpec>;
 export type RoleRule = Part<types.input.rbac.v1.PolicyRule>;
+
+/**
+ * A Kubernetes object of a feature. It contains no secret. Pulumi waits for it unless it has the annotation
+ * `pulumi.com/skipAwait`, and for a custom resource only with `pulumi.com/waitFor`.
+ */
+export interface PlannedObject {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly metadata: {
+    readonly name: string;
+    readonly namespace?: string;
+    readonly labels?: Readonly<Record<string, string>>;
+    readonly annotations?: Readonly<Record<string, string>>;
+  };
+  readonly [field: string]: unknown;
+}

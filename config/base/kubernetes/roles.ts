@@ -1,5 +1,4 @@
-import type { PlannedObject } from "../../model/features/plan";
-import { kubernetesObject, type RoleRule } from "./object";
+import { kubernetesObject, type PlannedObject, type RoleRule } from "./object";
 
 export const rbacGroup = "rbac.authorization.k8s.io";
 

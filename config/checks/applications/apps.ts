@@ -3,16 +3,15 @@ import { missingKeys } from "../../model/apps/resolve";
 import { isStopped } from "../../model/apps/stopped";
 import { editFix } from "../../problems/fix";
 import { podMemory } from "../../model/apps/containers";
-import { publicPortsOf } from "../../model/apps/ports";
+import { publicPortsOf } from "../../model/network/ports";
 import type { App } from "../../model/apps/apps";
 import { namespaceOwners } from "../../model/cluster/installedParts";
 import { startsWithS6 } from "../../model/images/knownImages";
 import { type Problem, formatValue } from "../../problems/problem";
-import { appProblem, appsOf, completeAppsOf, duplicates } from "../common/appEntries";
+import { appProblem, appsOf, completeAppsOf } from "../common/appEntries";
+import { duplicates } from "../../base/lists";
 import type { AppEntry } from "../../model/apps/validEntries";
 import type { Check, PartialSettings } from "../common/check";
-
-export { appsOf };
 
 /** An application has the namespace of its name. */
 function takenNames(settings: PartialSettings): readonly Problem[] {
@@ -127,11 +126,3 @@ export const podsOfApps = (settings: PartialSettings, site: App["site"]) =>
       const pod = { path, ...podMemory(app), ...(app.gpu === true && { usesGpu: true }) };
       return Array.from({ length: app.replicas }, () => pod);
     });
-
-/** Memory of all applications of a site. One VPS runs those of both while the other one is down. */
-export function memoryOfApps(settings: PartialSettings, site: App["site"]) {
-  const pods = podsOfApps(settings, site);
-  const total = (kind: "requestsMiB" | "limitsMiB"): number =>
-    pods.reduce((sum, pod) => sum + pod[kind], 0);
-  return { requestsMiB: total("requestsMiB"), limitsMiB: total("limitsMiB") };
-}

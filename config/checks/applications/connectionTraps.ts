@@ -1,6 +1,6 @@
 import { hostOf, portsHostOf } from "../../model/apps/external";
 import { containersOf } from "../../model/apps/containers";
-import { eachPort, portsOf } from "../../model/apps/ports";
+import { eachPort, portsOf } from "../../model/network/ports";
 import type { App } from "../../model/apps/apps";
 import { isDatabase } from "../../model/images/knownImages";
 import { otherProtocols } from "../../model/network/knownPorts";

@@ -6,7 +6,7 @@ import {
   isSetupStep,
 } from "../../model/apps/containers";
 import { mountsOf, pathsOf } from "../../model/apps/paths";
-import { portsOf } from "../../model/apps/ports";
+import { portsOf } from "../../model/network/ports";
 import type { App } from "../../model/apps/apps";
 import { entryOf } from "../../model/apps/readyMadeSettings";
 import { formatValue, type Problem } from "../../problems/problem";

@@ -1,8 +1,9 @@
 import type { ResolvedApp } from "../../model/apps/app";
 import { editFix } from "../../problems/fix";
-import { portsOf } from "../../model/apps/ports";
+import { portsOf } from "../../model/network/ports";
 import type { Problem } from "../../problems/problem";
-import { appProblem, completeAppsOf, duplicates } from "../common/appEntries";
+import { appProblem, completeAppsOf } from "../common/appEntries";
+import { duplicates } from "../../base/lists";
 import type { Check } from "../common/check";
 
 function proxyProblems({ path, app, extensions }: ResolvedApp): readonly Problem[] {

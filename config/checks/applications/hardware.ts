@@ -1,6 +1,6 @@
 import { appFinding } from "../../problems/finding";
 import { proxmoxOf } from "../../sections/absentKeys";
-import { publishedPortsOf } from "../../model/apps/ports";
+import { publishedPortsOf } from "../../model/network/ports";
 import type { App } from "../../model/apps/apps";
 import { isHomeOnly } from "../../model/network/homeAccess";
 import { isUntainted } from "../../model/nodes/topology";

@@ -1,26 +1,16 @@
 import type { AppSettings } from "../../sections/app";
 import { editFix } from "../../problems/fix";
-import { featureHostnames } from "../../model/apps/apps";
-import { terminatesTls } from "../../model/network/gatewayListeners";
+import { featureHostnames, terminatesTls } from "../../model/network/gatewayListeners";
 import { isHomeOnly } from "../../model/network/homeAccess";
 import { managedZones } from "../../model/dns/managedZones";
 import { isWithin } from "../../sections/values/dnsNames";
 import { parseZones } from "../../model/dns/parseZones";
 import { type Problem, formatValue } from "../../problems/problem";
 import type { Settings } from "../../sections/settings";
-import { privateDomains } from "../../base/specialNetworks";
 import { appProblem, appsOf } from "../common/appEntries";
 import type { Check } from "../common/check";
 import { lanEdit } from "../network/lanAddress";
-
-/** Why Let's Encrypt certifies no such name; undefined for a name in a public domain. */
-export function privateNameMessage(name: string): string | undefined {
-  const domain = privateDomains.find((suffix) => isWithin(name, suffix));
-  return (
-    domain &&
-    `expected a name in a public domain, got ${formatValue(name)}; Let's Encrypt issues no certificates below .${domain}`
-  );
-}
+import { privateNameMessage } from "../dns/privateNames";
 
 /** Checks that each host name has one user and can get a certificate. */
 export const appHostnames: Check = (settings) => {

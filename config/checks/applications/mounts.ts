@@ -4,7 +4,8 @@ import { fileKey } from "../../model/apps/names";
 import { isFileKey, mountsOf as chosenBy, pathsOf } from "../../model/apps/paths";
 import type { App } from "../../model/apps/apps";
 import { formatValue, type Problem } from "../../problems/problem";
-import { appProblem, completeAppsOf, duplicates, keyIn } from "../common/appEntries";
+import { appProblem, completeAppsOf, keyIn } from "../common/appEntries";
+import { duplicates } from "../../base/lists";
 import type { AppEntry } from "../../model/apps/validEntries";
 import type { Check } from "../common/check";
 

@@ -10,7 +10,8 @@ import {
 import type { App } from "../../model/apps/apps";
 import { isFromVault, secretsOf } from "../../model/apps/secrets";
 import { type Problem, formatValue } from "../../problems/problem";
-import { appProblem, completeAppsOf, duplicates } from "../common/appEntries";
+import { appProblem, completeAppsOf } from "../common/appEntries";
+import { duplicates } from "../../base/lists";
 import type { AppEntry } from "../../model/apps/validEntries";
 import type { Check } from "../common/check";
 

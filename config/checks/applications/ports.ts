@@ -1,15 +1,15 @@
 import type { ResolvedApp } from "../../model/apps/app";
 import { internalPathsOf } from "../../model/apps/internalPaths";
 import { webItemOf } from "../../model/apps/lanAddress";
+import { pathRoutesOf } from "../../model/apps/ports";
 import {
   eachPort,
   featurePortsOf,
   maximumRoutes,
-  pathRoutesOf,
   portsOf,
   portText,
   publishedPortsOf,
-} from "../../model/apps/ports";
+} from "../../model/network/ports";
 import type { App } from "../../model/apps/apps";
 import { isHomeOnly } from "../../model/network/homeAccess";
 import { loginModeOf } from "../../model/apps/readyMadeSettings";
@@ -17,7 +17,8 @@ import { topologyOf } from "../../model/nodes/topology";
 import { appFinding } from "../../problems/finding";
 import { formatValue, type Problem } from "../../problems/problem";
 import { valueAt } from "../../base/values";
-import { appProblem, completeAppsOf, duplicates } from "../common/appEntries";
+import { appProblem, completeAppsOf } from "../common/appEntries";
+import { duplicates } from "../../base/lists";
 import type { AppEntry } from "../../model/apps/validEntries";
 import type { Check } from "../common/check";
 import { webPortProblems } from "../network/lanAddress";

@@ -1,5 +1,5 @@
 import { registry } from "../../../catalog/registry";
-import { sharedDirectoriesOf } from "../../model/apps/shares";
+import { sharedDirectoriesOf } from "../../model/storage/sharedDirectories";
 import { volumeOf } from "../../model/backups/volumeOf";
 import { editFix, entryEditFix } from "../../problems/fix";
 import { type Problem, formatValue } from "../../problems/problem";

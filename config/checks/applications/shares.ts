@@ -1,10 +1,7 @@
 import { appFinding } from "../../problems/finding";
 import type { ResolvedApp } from "../../model/apps/app";
-import {
-  type Exports,
-  sharedDirectoriesOf,
-  shareNodesOfApp,
-} from "../../model/storage/sharedDirectories";
+import { sharedDirectoriesOf, shareNodesOfApp } from "../../model/storage/sharedDirectories";
+import type { Exports } from "../../model/storage/shares";
 import { engineOf } from "../../model/backups/databaseServers";
 import { volumeOf } from "../../model/backups/volumeOf";
 import { isOtherServer } from "./databaseWarnings";

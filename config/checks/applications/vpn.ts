@@ -1,5 +1,6 @@
 import { ownValue } from "../../base/values";
-import { publishedPortsOf, servedPorts } from "../../model/apps/ports";
+import { servedPorts } from "../../model/apps/ports";
+import { publishedPortsOf } from "../../model/network/ports";
 import type { App } from "../../model/apps/apps";
 import {
   networksBesideVpn,

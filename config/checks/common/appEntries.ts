@@ -32,13 +32,3 @@ export const appWarning = (path: string, key: string, message: string, edit: str
 /** The path of a container's key in its entry. */
 export const keyIn = (container: { readonly key: string }, key: string): string =>
   container.key === "" ? key : `${container.key}.${key}`;
-
-/** Pairs each item with an earlier item of the same key, if there is one. */
-export const duplicates = <Item>(
-  items: readonly Item[],
-  keyOf: (item: Item) => string,
-): readonly (readonly [item: Item, earlier: Item])[] =>
-  items.flatMap((item, index) => {
-    const earlier = items.slice(0, index).find((other) => keyOf(other) === keyOf(item));
-    return earlier === undefined ? [] : [[item, earlier] as const];
-  });

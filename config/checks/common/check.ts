@@ -1,16 +1,54 @@
 import { isUntainted, topologyOf } from "../../model/nodes/topology";
 import type { Problem } from "../../problems/problem";
 import type {
+  AppEntrySettings,
   CoreSettings,
   HomeNodeSettings,
   NodeSettings,
   Settings,
+  Site,
   VpsNodeSettings,
 } from "../../sections/settings";
 import type { ValidParts } from "../../sections/values/validParts";
 
 /** The valid parts of the settings. A feature has its plan once its section and the core match the schema. */
-export type PartialSettings = ValidParts<CoreSettings> & Pick<Settings, "features">;
+export type PartialSettings = ValidParts<CoreSettings> &
+  Pick<Settings, "features"> & {
+    /** Set in the settings that a check gets. */
+    readonly appReader?: AppReader;
+  };
+
+/** An application with its path in the stack file. */
+interface AppAt<App> {
+  readonly path: string;
+  readonly app: App;
+}
+
+/** What the checks of the core read of an application with all its defaults. */
+export interface PlacedApp {
+  readonly name: string;
+  readonly site: Site;
+  readonly hostnames: readonly string[];
+  readonly volumes: Readonly<Record<string, number>>;
+  readonly skipBackup?: readonly string[] | undefined;
+}
+
+/** One pod of an application. */
+export interface AppPod {
+  readonly path: string;
+  readonly requestsMiB: number;
+  readonly limitsMiB: number;
+  readonly usesGpu?: boolean;
+}
+
+/** Only the platform can resolve an application, so it reads them for the checks of the core. */
+export interface AppReader {
+  /** The applications that have a valid name, each with its valid keys. */
+  entries(settings: PartialSettings): readonly AppAt<AppEntrySettings>[];
+  /** The applications whose site is known. */
+  resolved(settings: PartialSettings): readonly AppAt<PlacedApp>[];
+  pods(settings: PartialSettings, site: Site): readonly AppPod[];
+}
 
 /** Finds settings that contradict each other. It ignores invalid ones, which `schemaProblems` reports. `written` has no defaults. */
 export type Check = (

@@ -1,13 +1,13 @@
 import { changesFix, editFix, entryEditFix, removalFix } from "../../problems/fix";
-import { featureHostnames, listenerHostnames } from "../../model/apps/apps";
+import { featureHostnames, listenerHostnames } from "../../model/network/gatewayListeners";
 import { publicHostnames } from "../../model/network/homeAccess";
 import { managedZones } from "../../model/dns/managedZones";
 import { isWithin } from "../../sections/values/dnsNames";
 import { parseZones } from "../../model/dns/parseZones";
 import { formatValue, type Problem } from "../../problems/problem";
-import { appsOf } from "../common/appEntries";
-import { privateNameMessage } from "../applications/hostnames";
+import { privateNameMessage } from "./privateNames";
 import type { Check, PartialSettings } from "../common/check";
+import { listedApps } from "../common/readApps";
 
 /** A Gateway has at most 64 listeners, one of which is for HTTP. */
 const maximumHostnames = 63;
@@ -47,7 +47,7 @@ export const gatewayHostnames: Check = (settings) => {
   });
   problems.push(...privateNames(settings));
   const routed = [
-    ...appsOf(settings).flatMap(({ path, app }) =>
+    ...listedApps(settings).flatMap(({ path, app }) =>
       publicHostnames([app]).map((hostname) => ({ path: `${path}.hostname`, hostname })),
     ),
     ...featureHostnames(settings).map(({ key, hostname }) => ({ path: key, hostname })),
@@ -56,7 +56,7 @@ export const gatewayHostnames: Check = (settings) => {
   const listeners = listenerHostnames({
     gateway: own,
     dns: dns ?? {},
-    apps: appsOf(settings).map(({ app }) => app),
+    apps: listedApps(settings).map(({ app }) => app),
     features: settings.features ?? [],
   });
   for (const name of listeners) {

@@ -2,14 +2,14 @@ import ipaddr from "ipaddr.js";
 import { settingOf } from "../../sections/backup";
 import { contains } from "../../base/cidr";
 import { editFix, placeholder, settingFix } from "../../problems/fix";
-import { featureHostnames } from "../../model/apps/apps";
+import { featureHostnames } from "../../model/network/gatewayListeners";
 import { publicHostnames } from "../../model/network/homeAccess";
 import { extendsCoreDns } from "../../model/cluster/ownNames";
 import { hasSite } from "../../model/nodes/topology";
 import { formatValue, type Problem } from "../../problems/problem";
-import { appsOf } from "../common/appEntries";
 import { type Check, homeNodesOf, type PartialSettings } from "../common/check";
 import { bucketEndpoints } from "../network/privateServers";
+import { listedApps } from "../common/readApps";
 
 const path = "gateway.proxy.address";
 const fix = settingFix(path, placeholder("address of your proxy"));
@@ -39,7 +39,7 @@ const namesAtHome = (settings: PartialSettings): readonly (string | undefined)[]
     ? []
     : [
         ...featureHostnames(settings).map((route) => route.hostname),
-        ...publicHostnames(appsOf(settings).map(({ app }) => app)),
+        ...publicHostnames(listedApps(settings).map(({ app }) => app)),
         ...(settings.gateway?.hostnames ?? []),
       ];
 

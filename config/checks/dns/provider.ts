@@ -1,15 +1,15 @@
 import { z } from "zod";
 import { pathFinding } from "../../problems/finding";
 import { editFix, placeholder, removalFix, secretFix, settingFix } from "../../problems/fix";
-import { featureHostnames } from "../../model/apps/apps";
+import { featureHostnames } from "../../model/network/gatewayListeners";
 import { isAddress } from "../../model/cluster/hostnames";
 import { managedZones, providerZones } from "../../model/dns/managedZones";
 import { isWithin } from "../../sections/values/dnsNames";
 import { parseZones, zoneOf } from "../../model/dns/parseZones";
 import { formatValue, type Problem } from "../../problems/problem";
-import { appsOf } from "../common/appEntries";
 import type { Check, PartialSettings } from "../common/check";
 import { unreachableServer } from "../common/unreachableServer";
+import { listedApps } from "../common/readApps";
 
 function zoneProblems({ dns = {} }: PartialSettings): readonly Problem[] {
   const own = parseZones(dns).zones;
@@ -60,7 +60,7 @@ function targetProblems(settings: PartialSettings): readonly Problem[] {
   }
   const routes = [
     inference,
-    ...appsOf(settings).map(({ app }) => app),
+    ...listedApps(settings).map(({ app }) => app),
     ...featureHostnames(settings),
   ]
     .flatMap((service) => service?.hostname ?? [])

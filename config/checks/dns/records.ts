@@ -1,4 +1,4 @@
-import { featureHostnames, listenerHostnames } from "../../model/apps/apps";
+import { featureHostnames, listenerHostnames } from "../../model/network/gatewayListeners";
 import {
   homeCertificateNames,
   homeHostnames,
@@ -7,14 +7,14 @@ import {
 import { isAddress } from "../../model/cluster/hostnames";
 import { recordTargets } from "../../model/dns/recordTargets";
 import { zoneProblems } from "../../model/dns/plan";
-import { appsOf } from "../applications/apps";
 import type { Check } from "../common/check";
+import { listedApps } from "../common/readApps";
 
 /** Rejects invalid records, and records that conflict with each other or with those of the program. */
 export const dnsRecords: Check = (settings) => {
   const { dns = {}, gateway, inference, features = [] } = settings;
   const hostnames = (gateway?.hostnames ?? []).flatMap((hostname) => hostname ?? []);
-  const apps = appsOf(settings).map(({ app }) => app);
+  const apps = listedApps(settings).map(({ app }) => app);
   const routes = [
     ...(inference?.hostname === undefined ? [] : [inference.hostname]),
     ...publicHostnames(apps),

@@ -2,8 +2,8 @@ import { editFix } from "../../problems/fix";
 import { covers, tenantListenersOf } from "../../model/network/gatewayListeners";
 import { parseZones } from "../../model/dns/parseZones";
 import { formatValue } from "../../problems/problem";
-import { appsOf } from "../common/appEntries";
 import type { Check } from "../common/check";
+import { listedApps } from "../common/readApps";
 
 /** Checks that no host name of the owner is a tenant's too. `appHostnames` finds equal names of routes. */
 export const tenantHostnames: Check = (settings) => {
@@ -21,7 +21,7 @@ export const tenantHostnames: Check = (settings) => {
         glue.map(({ host }) => host),
       ),
     ),
-    ...appsOf(settings).flatMap(({ path, app }) =>
+    ...listedApps(settings).flatMap(({ path, app }) =>
       named(`${path}.hostname`, [app.hostname].flat()),
     ),
     ...features.flatMap(({ key, plan: { hostnames = [], routes = [] } }) =>

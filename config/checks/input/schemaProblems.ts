@@ -1,22 +1,16 @@
 import { z } from "zod";
-import { composeEdit, composeValueEdit } from "./composeKeys";
-import { stopFix } from "../../model/apps/stopped";
 import { cleanForm } from "../../sections/values/cleanForm";
 import { allowedValues, expectedText, expectedValue } from "../../problems/expectedValue";
-import type { Features } from "../../model/features/feature";
-import { stackSchemaOf } from "../../sections/stackSchema";
-import { unlistedFeature } from "../../model/features/unlisted";
-import { editFix, type Fix, placeholder, removalFix, settingFix } from "../../problems/fix";
+import { editFix, type Fix, placeholder, settingFix } from "../../problems/fix";
 import { guessedValue } from "./guessedValue";
 import { secretAsKey, secretAsSwitch } from "./misplacedSecrets";
-import { unknownUse } from "./unknownUse";
 import { nearest, nearestKey } from "../../base/nearest";
 import { formatValue, type Problem } from "../../problems/problem";
 import { knownKeys, schemaAt } from "../../sections/values/schemaTree";
 import { holdsAppSecrets } from "../../base/secrets/coreSecrets";
-import { booleans } from "../../sections/values/spellings";
-import { isRecord, ownValue, valueAt, valueAtPath } from "../../base/values";
+import { isRecord, valueAt, valueAtPath } from "../../base/values";
 import { keyName } from "../../problems/wording";
+import type { Platform } from "../../platform";
 
 type Issue = z.core.$ZodIssue;
 type Path = readonly PropertyKey[];
@@ -25,7 +19,7 @@ type Path = readonly PropertyKey[];
 interface Subject {
   readonly root: z.ZodType;
   readonly input: unknown;
-  readonly features: Features | undefined;
+  readonly platform: Pick<Platform, "schemas" | "advice">;
 }
 
 /**
@@ -48,10 +42,6 @@ export function unknownKey(
     const fix = editFix(`move what you need to ${section}, then remove this key`);
     return { path, message, cause, ...fix };
   }
-  const ofCompose =
-    parent[0] === "apps" && parent.length === 2 ? composeEdit(key, path) : undefined;
-  if (ofCompose !== undefined)
-    return { path, message: "unknown key; it is one of Compose", cause, ...editFix(ofCompose) };
   if (suggestion === undefined) {
     const message = `unknown key; known keys: ${known.join(", ")}`;
     return { path, message, cause, ...editFix(`rename or remove ${keyName(path)}`) };
@@ -73,10 +63,8 @@ export function unknownKey(
 export const unknownOwnKey = (
   key: string,
   present: readonly string[],
-  features: Features | undefined,
-): Problem =>
-  (features === undefined ? unlistedFeature(key) : undefined) ??
-  unknownKey([], key, stackSchemaOf(features).ownKeys, present);
+  { schemas, advice }: Subject["platform"],
+): Problem => advice.unknownKey([key], undefined) ?? unknownKey([], key, schemas.ownKeys, present);
 
 /** The valid value that is probably meant, by the schema of the value or of its key. */
 function guessFor(path: Path, schema: unknown, written: unknown): unknown {
@@ -115,16 +103,6 @@ function exactFix(issue: Issue, { root, input }: Subject, path: string): Fix | u
   return json.length > 200 ? undefined : editFix(`set ${keyName(path)} to ${json}`);
 }
 
-/** A feature is on if it has a section, which may be empty. */
-function switchFix(issue: Issue, { input, features = {} }: Subject, path: string): Fix | undefined {
-  const feature = ownValue(features, path);
-  const found = valueAtPath(input, issue.path);
-  const isOn = found === null || (typeof found === "boolean" ? found : booleans.read(found));
-  if (feature === undefined || isOn === undefined) return undefined;
-  if (isOn === false) return removalFix(path);
-  return feature.schema.safeParse({}).success ? editFix(`set ${keyName(path)} to {}`) : undefined;
-}
-
 /** The valid number that is nearest to one that is too small or too large. */
 function limitOf(issue: Issue): number | undefined {
   if (issue.code !== "too_small" && issue.code !== "too_big") return undefined;
@@ -134,19 +112,7 @@ function limitOf(issue: Issue): number | undefined {
 
 function fixFor(issue: Issue, subject: Subject, path: string): Fix {
   const { root, input } = subject;
-  const ofCompose =
-    issue.path[0] === "apps" &&
-    composeValueEdit(
-      issue.path[2],
-      valueAtPath(input, issue.path),
-      path,
-      valueAtPath(input, [...issue.path.slice(0, 2), "access"]),
-    );
-  if (ofCompose) return editFix(ofCompose);
-  const exact =
-    stopFix(issue.path, valueAtPath(input, issue.path)) ??
-    switchFix(issue, subject, path) ??
-    exactFix(issue, subject, path);
+  const exact = subject.platform.advice.fix(issue.path, input) ?? exactFix(issue, subject, path);
   if (exact !== undefined) return exact;
   const found = valueAtPath(input, issue.path);
   const keys = knownKeys(root, input, issue.path);
@@ -181,36 +147,25 @@ function fixFor(issue: Issue, subject: Subject, path: string): Fix {
 
 /** @param written the input before `cleanForm` */
 function problemsOf(issue: Issue, subject: Subject, written: unknown): Problem[] {
-  const { root, input, features } = subject;
-  const { secrets, sections } = stackSchemaOf(features);
+  const { root, input, platform } = subject;
+  const { secrets } = platform.schemas;
   if (issue.code === "unrecognized_keys") {
     const keys = knownKeys(root, input, issue.path);
     const present = Object.keys(valueAtPath(input, issue.path) ?? {});
     return issue.keys.map((key) => {
-      if (issue.path.length === 0) return unknownOwnKey(key, present, features);
+      if (issue.path.length === 0) return unknownOwnKey(key, present, platform);
       const at = [...issue.path, key];
-      const stops = stopFix(at, valueAtPath(input, at));
-      if (stops !== undefined) {
-        return {
-          path: z.core.toDotPath(at),
-          message: "unknown key",
-          cause: "unknownKey",
-          ...stops,
-        };
-      }
-      const problem = unknownKey(issue.path, key, keys, present);
+      const problem =
+        platform.advice.unknownKey(at, input) ?? unknownKey(issue.path, key, keys, present);
       return (problem.meantPath === undefined ? secretAsKey(at, secrets) : undefined) ?? problem;
     });
   }
   if (issue.code === "invalid_key") return [invalidKey(issue, subject)];
   const path = z.core.toDotPath(issue.path);
   const found = valueAtPath(input, issue.path);
-  const misplaced = secretAsSwitch(path, found, secrets);
-  if (misplaced !== undefined) return [misplaced];
-  const [, app] = /^(apps\[\d+])\.use$/.exec(path) ?? [];
-  if (app !== undefined && typeof found === "string") {
-    return [unknownUse(app, found, Object.keys(sections.shape))];
-  }
+  const explained =
+    secretAsSwitch(path, found, secrets) ?? platform.advice.invalidValue(issue.path, input);
+  if (explained !== undefined) return [explained];
   // A long list is shortened in the message, so name its wrong entries.
   const ofEntries =
     issue.code === "invalid_union" &&
@@ -264,10 +219,10 @@ function hiddenIssues(issue: Issue, { root, input }: Subject): readonly Issue[] 
 }
 
 /** All invalid, missing and unknown values of the stack file, at most one problem for each path. */
-export function schemaProblems(written: unknown, features?: Features): Problem[] {
-  const root = stackSchemaOf(features).sections;
+export function schemaProblems(written: unknown, platform: Subject["platform"]): Problem[] {
+  const root = platform.schemas.sections;
   const input = cleanForm(root, written);
-  const subject = { root, input, features };
+  const subject = { root, input, platform };
   const { error } = root.safeParse(input, { error: expectedValue });
   const issues = (error?.issues ?? []).flatMap((issue) => [issue, ...hiddenIssues(issue, subject)]);
   const byPath = new Map<string, Problem>();

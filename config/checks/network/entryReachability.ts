@@ -7,8 +7,8 @@ import { hasSite } from "../../model/nodes/topology";
 import { managedZones } from "../../model/dns/managedZones";
 import { isWithin } from "../../sections/values/dnsNames";
 import { formatValue } from "../../problems/problem";
-import { appsOf } from "../common/appEntries";
 import type { Check, PartialSettings } from "../common/check";
+import { listedApps } from "../common/readApps";
 
 const path = "dns.target";
 
@@ -41,7 +41,7 @@ export function isOwnNetwork(address: string, settings: PartialSettings): boolea
 function hostnamesOf(settings: PartialSettings): readonly string[] {
   const { gateway, features = [] } = settings;
   const hostnames = (gateway?.hostnames ?? []).filter((name) => name !== undefined);
-  const apps = appsOf(settings).map(({ app }) => app);
+  const apps = listedApps(settings).map(({ app }) => app);
   return gatewayNames({ gateway: { hostnames }, apps, features });
 }
 

@@ -1,11 +1,11 @@
 import { settingOf } from "../../sections/backup";
-import { backupSites } from "../../model/backups/server";
 import { hasSite } from "../../model/nodes/topology";
 import type { Problem } from "../../problems/problem";
 import type { Site } from "../../sections/settings";
-import { completeAppsOf } from "../common/appEntries";
 import type { Check, PartialSettings } from "../common/check";
 import { unreachableServer } from "../common/unreachableServer";
+import { placedApps } from "../common/readApps";
+import { hasBackedUpVolume, sitesWithServer } from "../../model/backups/volumeServers";
 
 /** The endpoints of the platform's backups, by the path of their bucket. */
 export const bucketEndpoints = ({
@@ -34,23 +34,18 @@ export const privateServers: Check = (settings) => {
     site?: Site,
   ): readonly Problem[] =>
     unreachableServer(path, URL.parse(url ?? "")?.hostname, settings, { name, site });
-  const onVps =
-    appBackups &&
-    completeAppsOf(settings).find(
-      ({ app }) =>
-        app.site === "vps" &&
-        Object.keys(app.volumes).some((path) => !app.skipBackup?.includes(path)),
-    );
+  const apps = placedApps(settings).map(({ app }) => app);
+  const onVps = apps.find((app) => app.site === "vps" && hasBackedUpVolume(app));
   const problems = [
     ...check("cluster.discoveryEndpoint", cluster?.discoveryEndpoint, "a node", "vps"),
     ...[...bucketEndpoints(settings)].flatMap(([path, url]) =>
       check(`${path}.endpoint`, url, "the backup"),
     ),
-    ...(backupSites(settings).includes("vps")
+    ...(appBackups && sitesWithServer(settings, apps).includes("vps")
       ? check(
           `${settingOf(appBackups, "appBackups")}.endpoint`,
-          appBackups?.endpoint,
-          onVps ? `the backup of ${onVps.app.name}` : "a backup server",
+          appBackups.endpoint,
+          onVps ? `the backup of ${onVps.name}` : "a backup server",
           "vps",
         )
       : []),

@@ -1,8 +1,8 @@
 import { entryEditFix, removalFix } from "../../problems/fix";
-import { type AppPort, featurePortsOf, publicPortsOf } from "../../model/apps/ports";
+import { type AppPort, featurePortsOf, publicPortsOf } from "../../model/network/ports";
 import type { Problem } from "../../problems/problem";
-import { appsOf } from "../common/appEntries";
 import type { Check } from "../common/check";
+import { listedApps } from "../common/readApps";
 
 interface ClusterPorts {
   readonly protocol: "tcp" | "udp";
@@ -73,7 +73,7 @@ const dnsProtocols = ["udp", "tcp"] as const;
 const firewallLimits: Check = (settings) => {
   const { network, dns } = settings;
   const { publishedPorts: listed = [], adminCidrs = [], kubernetesCidrs = [] } = network ?? {};
-  const ofApps = publicPortsOf(appsOf(settings).map(({ app }) => app)).filter(
+  const ofApps = publicPortsOf(listedApps(settings).map(({ app }) => app)).filter(
     ({ port, protocol }) =>
       !listed.some((entry) => entry?.port === port && entry.protocol === protocol),
   );

@@ -1,15 +1,14 @@
 import { defaultVersions } from "../../../catalog/images";
 import { settingFix } from "../../problems/fix";
 import { formatValue } from "../../problems/problem";
+import { isOlder, minorOf } from "../../base/versions";
 import {
   defaultTalosFor,
-  isOlder,
-  minorOf,
   newestTalos,
   previousTalos,
   supportedVersions,
   talosReleaseOf,
-} from "../../base/versions";
+} from "../../../catalog/talosVersions";
 import type { Check } from "../common/check";
 
 /** Rejects Talos and Kubernetes releases that the program does not support together. */

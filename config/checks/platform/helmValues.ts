@@ -1,13 +1,11 @@
 import { charts, type InstalledChart } from "../../../catalog";
 import { type ValueKind, valuePaths } from "../../../catalog/valuePaths";
-import type { EnabledFeature } from "../../model/features/enabled";
-import type { Features } from "../../model/features/feature";
-import { editFix, removalFix } from "../../problems/fix";
+import { editFix } from "../../problems/fix";
 import { isTypoOf, nearest } from "../../base/nearest";
 import { formatValue, type Problem } from "../../problems/problem";
 import { parseQuantity } from "../../base/quantity";
 import { isRecord } from "../../base/values";
-import type { Check, PartialSettings } from "../common/check";
+import type { Check } from "../common/check";
 
 const resourceKeys = ["requests", "limits", "claims"];
 const resourceNames = ["cpu", "memory", "ephemeral-storage"];
@@ -87,7 +85,7 @@ function checkValue(
   });
 }
 
-function checkChart(chart: InstalledChart, values: unknown): readonly Problem[] {
+export function checkChart(chart: InstalledChart, values: unknown): readonly Problem[] {
   const known = [...valuePaths(chart)].map(([path, kind]): KnownValue => [path.split("."), kind]);
   return checkValue(`helmValues.${chart.name}`, values ?? {}, known);
 }
@@ -97,30 +95,3 @@ export const helmValues: Check = ({ helmValues: values = {} }) =>
   [...new Map(Object.values(charts).map((chart) => [chart.name, chart]))].flatMap(([name, chart]) =>
     checkChart(chart, values[name]),
   );
-
-/** As `helmValues`, for the charts of features. Values of a chart that is not installed get a warning. */
-export function featureHelmValues(
-  { helmValues: values = {}, features: planned = [] }: PartialSettings,
-  enabled: readonly EnabledFeature[],
-  features: Features = {},
-): readonly Problem[] {
-  const installed = planned
-    .flatMap(({ plan }) => plan.releases ?? [])
-    .map(({ chart }) => chart.name);
-  const all = Object.values(features).flatMap((feature) => feature.charts);
-  return [...new Map(all.map((chart) => [chart.name, chart]))].flatMap(([name, chart]) => {
-    if (values[name] === undefined) return [];
-    const owners = Object.entries(features)
-      .filter(([, feature]) => feature.charts.some((ofFeature) => ofFeature.name === name))
-      .map(([key]) => key);
-    const on = enabled.filter(({ key }) => owners.includes(key));
-    const isUndecided = on.some(({ key }) => !planned.some((feature) => feature.key === key));
-    if (isUndecided || installed.includes(name)) return checkChart(chart, values[name]);
-    const path = `helmValues.${name}`;
-    const message =
-      on[0] === undefined
-        ? `has no effect without hybrid:${owners.join(" or hybrid:")}`
-        : `has no effect, because hybrid:${on[0].key} does not install this chart with its settings`;
-    return [{ path, message, ...removalFix(path), isWarning: true }];
-  });
-}

@@ -11,7 +11,7 @@ import { formatValue, type Problem } from "../../problems/problem";
 import { loopbackNetworks, privateNetworks } from "../../base/specialNetworks";
 import { appProblem, appsOf } from "../common/appEntries";
 import type { AppEntry } from "../../model/apps/validEntries";
-import { privateNameMessage } from "../applications/hostnames";
+import { privateNameMessage } from "../dns/privateNames";
 import { type Check, type PartialSettings, runsWorkloadsAtHome } from "../common/check";
 import { lanEdit } from "../network/lanAddress";
 

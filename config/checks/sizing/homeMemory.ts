@@ -7,8 +7,8 @@ import { isUntainted, runsWorkloads, topologyOf } from "../../model/nodes/topolo
 import type { Problem } from "../../problems/problem";
 import type { HomeNodeSettings } from "../../sections/settings";
 import type { ValidParts } from "../../sections/values/validParts";
-import { podsOfApps } from "../applications/apps";
 import { type Check, homeNodesOf, type PartialSettings } from "../common/check";
+import { appPods } from "../common/readApps";
 
 /** Memory for Talos, the kubelet and the pods of the core that run on every node. */
 const workerSystemMiB = 2_048;
@@ -23,7 +23,7 @@ const isOfFeature = ({ features = [] }: PartialSettings, { section }: InstalledP
 
 /** The pods of the applications with `gpu`. */
 const podsOnGpu = (settings: PartialSettings): readonly PlannedPods[] =>
-  podsOfApps(settings, "home")
+  appPods(settings, "home")
     .filter(({ usesGpu }) => usesGpu)
     .map(({ path, requestsMiB, limitsMiB }) => ({
       name: `hybrid:${path}`,
@@ -82,7 +82,7 @@ function podsAtHome(settings: PartialSettings, installed: readonly InstalledPods
       const length = isOnePerNode ? Math.min(replicas, alwaysOn.length) : replicas;
       return Array.from({ length }, () => pod);
     });
-  const ofApps = podsOfApps(settings, "home")
+  const ofApps = appPods(settings, "home")
     .filter(({ usesGpu }) => !usesGpu)
     .map(({ path, requestsMiB }) => ({
       section: "apps",

@@ -6,8 +6,8 @@ import { sum } from "../../base/sum";
 import { isUntainted, type TopologyNode } from "../../model/nodes/topology";
 import type { Problem } from "../../problems/problem";
 import { valueAt } from "../../base/values";
-import { podsOfApps } from "../applications/apps";
 import { type Check, nodesOf, type PartialSettings } from "../common/check";
+import { appPods } from "../common/readApps";
 
 /** Each node has a /24 of `network.podCidr`. */
 const addressesPerNode = 250;
@@ -27,7 +27,7 @@ export const podCount: Check = (settings) =>
     const nodes = nodesOf(settings)
       .map(({ node }) => node)
       .filter((node) => node.site === site && isUntainted(node));
-    const ofApps = podsOfApps(settings, site).filter(({ usesGpu }) => !usesGpu).length;
+    const ofApps = appPods(settings, site).filter(({ usesGpu }) => !usesGpu).length;
     if (nodes.length === 0 || ofApps === 0) return [];
     const installed = installedPods(settings).map(({ placement, replicas = 1, ...pods }) => {
       if (placement === "every") return nodes.length;

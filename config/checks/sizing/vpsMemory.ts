@@ -6,9 +6,10 @@ import type { Problem } from "../../problems/problem";
 import type { VpsNodeSettings } from "../../sections/settings";
 import { serverTypes } from "../../sections/values/serverTypes";
 import type { ValidParts } from "../../sections/values/validParts";
-import { memoryOfApps, podsOfApps } from "../applications/apps";
-import { type Check, type PartialSettings, vpsNodesOf } from "../common/check";
+import { type AppPod, type Check, type PartialSettings, vpsNodesOf } from "../common/check";
 import { fittingTypes, type TypeName } from "./serverTypeChoice";
+import { appPods } from "../common/readApps";
+import { sum } from "../../base/sum";
 
 /**
  * Largest sums of all pods, as shares of a VPS. Talos, the API server and etcd use the memory that no pod
@@ -21,15 +22,14 @@ export const runsQuorumPods = (node: ValidParts<VpsNodeSettings>): boolean =>
   node.role !== "worker" || node.localPathGiB !== 0;
 
 /** Without a home site for bulk data, the VPS that remain after a failure share the applications. */
-function appsOnOneVps(settings: PartialSettings): ReturnType<typeof memoryOfApps> {
+function appsOnOneVps(settings: PartialSettings): Pick<AppPod, "requestsMiB" | "limitsMiB"> {
   const { bulk, bulkSite } = topologyOf(settings);
   const remaining = bulkSite === "vps" ? Math.max(1, bulk.length - 1) : 1;
-  const all = memoryOfApps(settings, "vps");
-  const share = (kind: keyof typeof all): number =>
-    Math.max(
-      Math.ceil(all[kind] / remaining),
-      ...podsOfApps(settings, "vps").map((pod) => pod[kind]),
-    );
+  const pods = appPods(settings, "vps");
+  const share = (kind: "requestsMiB" | "limitsMiB"): number => {
+    const sizes = pods.map((pod) => pod[kind]);
+    return Math.max(Math.ceil(sum(sizes) / remaining), ...sizes);
+  };
   return { requestsMiB: share("requestsMiB"), limitsMiB: share("limitsMiB") };
 }
 

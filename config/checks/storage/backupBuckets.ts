@@ -4,12 +4,12 @@ import { vendorAddress } from "../../sections/values/bucketAddress";
 import { type WrittenBucket, writtenBuckets } from "../../model/backups/writtenBuckets";
 import { contains } from "../../base/cidr";
 import { changesFix, placeholder, settingFix } from "../../problems/fix";
-import { featureHostnames } from "../../model/apps/apps";
+import { featureHostnames } from "../../model/network/gatewayListeners";
 import { formatValue, type Problem } from "../../problems/problem";
-import { completeAppsOf } from "../common/appEntries";
 import { rootProblems } from "../common/certificateAuthority";
 import type { Check, PartialSettings } from "../common/check";
 import { credentialProblems } from "../common/endpoints";
+import { placedApps } from "../common/readApps";
 
 /** The namespace in the name of a Service, such as `minio.storage.svc`. */
 const serviceNamespace = (host: string): string | undefined =>
@@ -30,7 +30,7 @@ function isInCluster(host: string, port: string, settings: PartialSettings): boo
   if (isIPv4(host)) return [podCidr, serviceCidr].some((cidr) => cidr && contains(cidr, host));
   return (
     serviceNamespace(host) !== undefined ||
-    (port === "" && completeAppsOf(settings).some(({ app }) => app.hostnames.includes(host)))
+    (port === "" && placedApps(settings).some(({ app }) => app.hostnames.includes(host)))
   );
 }
 

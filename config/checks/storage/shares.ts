@@ -1,13 +1,13 @@
 import { pathFinding } from "../../problems/finding";
 import { shareKey } from "../../model/storage/machineShares";
-import { type Exports, machineSharesOf } from "../../model/apps/shares";
+import { type Exports, machineSharesOf } from "../../model/storage/shares";
 import { editFix, type Fix, placeholder, removalFix, settingFix } from "../../problems/fix";
 import { isUntainted, type TopologyNode, vendorOf } from "../../model/nodes/topology";
 import { machinesWithVolumes } from "../../model/storage/volumeClasses";
 import { formatValue, type Problem } from "../../problems/problem";
 import type { AnyShare } from "../../sections/sharedStorage";
 import type { ValidParts } from "../../sections/values/validParts";
-import { duplicates } from "../common/appEntries";
+import { duplicates } from "../../base/lists";
 import {
   type Check,
   hasValidRoles,

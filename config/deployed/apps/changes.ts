@@ -1,14 +1,15 @@
 import { isWithin } from "../../../catalog/apps/foreignFiles";
 import { isExternal } from "../../model/apps/external";
 import { type AppService, servicesOf } from "../../model/apps/services";
-import { type Exports, sharedDirectoriesOf } from "../../model/apps/shares";
+import { sharedDirectoriesOf } from "../../model/storage/sharedDirectories";
+import type { Exports } from "../../model/storage/shares";
 import type { AppEntry } from "../../model/apps/validEntries";
 import { isRestore } from "../../base/pulumi/restoreRun";
 import { editFix } from "../../problems/fix";
 import { type Problem, formatValue } from "../../problems/problem";
 import { savedClaimName, savedNameIn, sharedClaimName } from "../../model/storage/sharedVolume";
 import { volumeName } from "../../model/apps/names";
-import { publishedPortsOf, portText } from "../../model/apps/ports";
+import { portText, publishedPortsOf } from "../../model/network/ports";
 import type { App } from "../../model/apps/apps";
 import { generatedVariables } from "../../model/apps/secrets";
 

@@ -1,12 +1,8 @@
 import type { App } from "../../model/apps/apps";
 import { volumeName } from "../../model/apps/names";
 import type { AppEntry } from "../../model/apps/validEntries";
-import {
-  type Allowance,
-  appAllowances,
-  blockedRooms,
-  type ClaimRoom,
-} from "../../model/storage/allowances";
+import { type Allowance, blockedRooms, type ClaimRoom } from "../../model/storage/allowances";
+import { appAllowances } from "../../model/apps/allowances";
 import { hcloudStorageClass } from "../../model/storage/volumeClasses";
 import { changesFix } from "../../problems/fix";
 import type { Problem } from "../../problems/problem";

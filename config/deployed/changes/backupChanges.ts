@@ -1,9 +1,8 @@
 import type { BucketSettings } from "../../sections/bucket";
 import { type Json, type JsonObject, objectAt, textAt } from "../../base/json";
 import type { Settings } from "../../sections/settings";
-import { claimsJobName } from "../../model/cluster/claimBackups";
 import { settingOf } from "../../sections/backup";
-import { backupNamespace } from "../../model/backups/server";
+import { backupNamespace, claimsJobName } from "../../model/backups/volumeServers";
 import { earlierExpiringJob, type ExpiringJob } from "../../../migrations/backups/expiringJobs";
 
 /** A setting for backups, and where a state has its retention. */

@@ -1,8 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { featureListOf } from "../../model/apps/inCode";
 import { backupWarnings } from "./backupChanges";
 import { exposedKeyWarnings } from "../../../migrations/state/exposedKey";
-import { closedAccessWarnings } from "../../../migrations/state/openAccess";
 import { ConfigError } from "../../problems/configError";
 import { switchedOffNotes } from "../state/features";
 import type { JsonObject } from "../../base/json";
@@ -17,9 +15,8 @@ import {
 } from "./fixedSettings";
 import { namespaceHandovers } from "./namespaceHandovers";
 import { protectedRemovals, removals } from "./removals";
-import { changeProblems, movesEntryToVps, shapeWarnings, unstatedAccess } from "./shapeChanges";
+import { changeProblems, movesEntryToVps, shapeWarnings } from "./shapeChanges";
 import { isError, type Problem } from "../../problems/problem";
-import { completeAppsOf } from "../../checks/common/appEntries";
 import { judgeFindings } from "../../checks/common/judgeFindings";
 import { goesOnAfterFindings } from "../../base/pulumi/repairRun";
 import { reportFact } from "../../base/pulumi/runFacts";
@@ -45,18 +42,25 @@ function refuse(problems: readonly Problem[]): void {
   throw new ConfigError(named, stack);
 }
 
+/** What the platform adds to the comparison of the settings with the state. */
+export interface PlatformChanges {
+  /** For a run that moves the entry to a VPS: the applications that do not state who reaches them. */
+  unstatedAccess(settings: Settings): readonly Problem[];
+  changeWarnings(settings: Settings, resources: JsonObject): readonly string[];
+}
+
 /**
  * Compares the settings with the state, and returns the new value of the stack output `fixedSettings`.
  *
- * @param ofCluster the cluster's part of the state, and what that says; default: all of it
+ * @param ofCluster the cluster's part of the state, and what that says
  * @throws ConfigError with all changes that the running cluster cannot take
  */
 export async function checkedFixedSettings(
   settings: Settings,
-  ofCluster?: { readonly resources: JsonObject; readonly stack: Required<DeployedStack> },
+  ofCluster: { readonly resources: JsonObject; readonly stack: Required<DeployedStack> },
+  platform: PlatformChanges | undefined,
 ): Promise<FixedSettings> {
-  const resources = ofCluster?.resources ?? (await deployedResources());
-  const stack = ofCluster?.stack ?? (await deployedStack());
+  const { resources, stack } = ofCluster;
   const replaced = replacedNode();
   if (replaced !== undefined) {
     refuse(replacementProblems(settings, stack, replaced));
@@ -65,7 +69,7 @@ export async function checkedFixedSettings(
   const removed = removals(settings, stack);
   const movesEntry = movesEntryToVps(settings, stack);
   if (movesEntry) reportFact({ movesEntry });
-  const unstated = movesEntry ? unstatedAccess(completeAppsOf(settings)) : [];
+  const unstated = movesEntry ? (platform?.unstatedAccess(settings) ?? []) : [];
   refuse([
     ...changeProblems(settings, stack),
     ...judgeFindings(unstated, { goesOn: goesOnAfterFindings() }).filter(isError),
@@ -78,11 +82,7 @@ export async function checkedFixedSettings(
     ...switchedOffNotes(settings, resources),
     ...backupWarnings(settings, resources),
     ...exposedKeyWarnings(resources),
-    ...closedAccessWarnings(settings, resources),
-    ...(settings.features ?? []).flatMap(
-      ({ key, own }) =>
-        featureListOf(settings)[key]?.consequences?.(own, settings, resources) ?? [],
-    ),
+    ...(platform?.changeWarnings(settings, resources) ?? []),
   ];
   for (const warning of warnings) await warn(warning);
   return fixedSettingsOf(settings);

@@ -1,8 +1,6 @@
 import { featureKeyOf } from "../state/features";
-import type { ResolvedApp } from "../../model/apps/app";
-import { portText, publicPortsOf, publishedPortsOf } from "../../model/apps/ports";
+import { portText, publicPortsOf } from "../../model/network/ports";
 import { gatewayNames } from "../../model/cluster/hostnames";
-import { appProblem } from "../../checks/common/appEntries";
 import { editFix, settingFix } from "../../problems/fix";
 import { valueAt } from "../../base/json";
 import { formatValue, type Problem } from "../../problems/problem";
@@ -184,17 +182,6 @@ export function changeProblems(settings: Settings, deployed: DeployedStack): rea
 /** Whether the run gives a cluster at home its first VPS, which then takes the Gateway and the published ports. */
 export const movesEntryToVps = (settings: Settings, deployed: DeployedStack): boolean =>
   deployedSites(deployed)?.entry === "home" && topologyOf(settings).entry.site === "vps";
-
-/** For a run that moves the entry to a VPS. At home, the router decided who reaches an application without `access`. */
-export const unstatedAccess = (apps: readonly ResolvedApp[]): readonly Problem[] =>
-  apps.flatMap(({ path, app }): readonly Problem[] => {
-    const opened = [...app.hostnames, ...publishedPortsOf(app).map(portText)];
-    if (app.access !== undefined || opened.length === 0) return [];
-    const message = `is missing, expected "home" or "public"; the entry moves to a VPS, where the internet reaches ${opened.join(", ")}`;
-    const edit = "add 'access: home' to keep it in the LAN, or 'access: public' to publish it,";
-    const finding = { name: "applications-state-their-access" };
-    return [{ ...appProblem(path, "access", message, edit), finding }];
-  });
 
 /** The host names and ports of the stack file that the entry serves. */
 export const servedAtEntry = (settings: Settings): readonly string[] => [

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { resourcesSync } from "../../base/pulumi/cli";
 import { resourceType } from "../../base/pulumi/resourceTypes";
 import { isRecord, valueAt } from "../../base/values";
-import { newestTalos } from "../../base/versions";
+import { newestTalos } from "../../../catalog/talosVersions";
 import { assumedTalos } from "../../../migrations/state/assumedTalos";
 
 const versionsSchema = z.object({ talosVersion: z.string(), kubernetesVersion: z.string() });

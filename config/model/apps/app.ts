@@ -1,7 +1,7 @@
 import type { Call } from "../../sections/values/appCalls";
 import type { AppSettings } from "../../sections/app";
 import type { AppExtension } from "../features/plan";
-import type { HomeAccess } from "../network/homeAccess";
+import type { HomeAccess } from "../../../platform/homeAccess/model";
 import type { ClusterPlacement } from "../nodes/placement";
 import type { Settings } from "../../sections/settings";
 import type { defaultClusterNetworks } from "../../base/specialNetworks";

@@ -1,6 +1,7 @@
 import { images } from "../../../catalog/images";
 import type { AppSettings } from "../../sections/app";
-import { eachPort, portsOf, servedPorts } from "./ports";
+import { servedPorts } from "./ports";
+import { eachPort, portsOf } from "../network/ports";
 import type { App } from "./apps";
 import { networksBesideVpn, type Vpn, vpnSecrets, vpnVariables } from "./vpn";
 import { queueProxy, scalesToZero } from "./scaleToZero";

@@ -1,4 +1,4 @@
-import { type AppPort, portsOf, rangeText } from "./ports";
+import { type AppPort, portsOf, rangeText } from "../network/ports";
 import { mayBeHttp } from "../network/knownPorts";
 import { isUntainted, type TopologySettings } from "../nodes/topology";
 import { valueAt } from "../../base/values";

@@ -6,7 +6,7 @@ import { extensionsOf, mergedExtension } from "./extensions";
 import { withClusterServices } from "./readyMade";
 import { entryOf, withReadyMade } from "./readyMadeSettings";
 import { isUntainted, type TopologySettings } from "../nodes/topology";
-import { machineOfApp } from "../storage/volumeClasses";
+import { machineOfApp } from "./volumeClasses";
 import type { CoreSettings, Settings } from "../../sections/settings";
 import { smtpExtension, smtpOf } from "../../sections/smtp";
 import { defaultClusterNetworks } from "../../base/specialNetworks";

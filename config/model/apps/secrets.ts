@@ -1,5 +1,6 @@
 import type { AppSettings } from "../../sections/app";
 import { vpnSecrets } from "./vpn";
+import { modelKeySecret } from "../cluster/modelKey";
 
 export type SecretSource = NonNullable<AppSettings["secrets"]>[string];
 
@@ -12,9 +13,6 @@ export interface AppSecret {
   /** Its key in the Secret of the program, or in that of Vault. */
   readonly key: string;
 }
-
-/** Has the key of `{inference: client}`. The Secret of an application's own entry in Vault has no dot in its name. */
-export const modelKeySecret = { name: "inference.client", key: "key" } as const;
 
 /** Whether External Secrets creates the value. The program never sees it. */
 export const isFromVault = (source: SecretSource): boolean =>

@@ -2,7 +2,8 @@ import { serviceOf } from "./external";
 import { type AppContainer, cacheVariables, isSetupStep, mainContainerOf } from "./containers";
 import { programSecret } from "./names";
 import type { App } from "./apps";
-import { modelKeySecret, secretKey } from "./secrets";
+import { secretKey } from "./secrets";
+import { modelKeySecret } from "../cluster/modelKey";
 import { scalesToZero } from "./scaleToZero";
 
 /*

@@ -1,6 +1,6 @@
 import { type AppContainer, containersOf, isSetupStep } from "../apps/containers";
 import { type ChosenMount, isFileKey, mountsOf } from "../apps/paths";
-import { portsOf } from "../apps/ports";
+import { portsOf } from "../network/ports";
 import type { App } from "../apps/apps";
 import { variablesOf } from "../apps/variables";
 import { databasePorts, officialFamilyOf } from "../images/databaseImages";

@@ -1,6 +1,7 @@
 import type { App } from "../apps/app";
 import { appsIn } from "../apps/resolved";
-import { exportsOf, inheritedBackupsOf, placeOf, wantsBackup } from "../apps/shares";
+import { inheritedBackupsOf } from "../storage/sharedDirectories";
+import { exportsOf, placeOf, wantsBackup } from "../storage/shares";
 import { savedDirectoriesOf, savedExportsOf, unsavedLibrariesOf } from "./shareBackups";
 import { containersOf } from "../apps/containers";
 import type { Settings } from "../../sections/settings";

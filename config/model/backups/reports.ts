@@ -1,5 +1,5 @@
 import { isObject, type Json, objectAt, textAt, tryParseJson, valueAt } from "../../base/json";
-import { backupNamespace } from "./server";
+import { backupNamespace } from "./volumeServers";
 
 /** The ConfigMap in which the jobs that back up claims record the last result for each. */
 export const reportsConfigMap = "reports";

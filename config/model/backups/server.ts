@@ -1,12 +1,9 @@
 import { appsIn } from "../apps/resolved";
 import type { BucketSettings } from "../../sections/bucket";
 import { daysPerMonth, nextDays } from "../../base/cron";
-import { runsWorkloads } from "../nodes/topology";
 import type { CoreSettings, Site } from "../../sections/settings";
 import type { ValidParts } from "../../sections/values/validParts";
-
-/** Has the key of the bucket, the servers, and all jobs that delete backups of volumes. */
-export const backupNamespace = "hybrid-backup";
+import { backupNamespace, sitesWithServer } from "./volumeServers";
 
 /** Deployment and Service of the backup server of a site. */
 export const serverName = (site: Site): string => `server-${site}`;
@@ -49,18 +46,8 @@ export const verifyRunsOf = ({
   readonly verifyRuns?: number | undefined;
 }): number => verifyRuns ?? Math.ceil(daysPerMonth(cron));
 
-/** The sites that have a backup server, as far as the stack file tells. With `hybrid:backup`, any claim has backups. */
-export function backupSites(
+/** The sites that have a backup server, as far as the stack file tells. */
+export const backupSites = (
   settings: ValidParts<Pick<CoreSettings, "nodes" | "apps" | "appBackups" | "backup">>,
-): readonly Site[] {
-  if (settings.appBackups === undefined) return [];
-  const withData = [
-    ...appsIn(settings).filter(({ volumes, skipBackup = [] }) =>
-      Object.keys(volumes).some((path) => !skipBackup.includes(path)),
-    ),
-    ...(settings.backup === undefined ? [] : (settings.nodes ?? [])).filter(
-      (node) => node !== undefined && runsWorkloads(node),
-    ),
-  ];
-  return (["home", "vps"] as const).filter((site) => withData.some((app) => app?.site === site));
-}
+): readonly Site[] =>
+  settings.appBackups === undefined ? [] : sitesWithServer(settings, appsIn(settings));

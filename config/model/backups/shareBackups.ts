@@ -4,14 +4,8 @@ import { mediaApplications, mediaMount, sharedMedia } from "../../../catalog/app
 import type { Settings } from "../../sections/settings";
 import type { AnyShare } from "../../sections/sharedStorage";
 import { appsIn, resolvedAppsOf } from "../apps/resolved";
-import {
-  directoryIn,
-  distinctExports,
-  exportsOf,
-  inheritedBackupsOf,
-  sharedDirectoriesOf,
-  wantsBackup,
-} from "../apps/shares";
+import { directoryIn, distinctExports, exportsOf, wantsBackup } from "../storage/shares";
+import { inheritedBackupsOf, sharedDirectoriesOf } from "../storage/sharedDirectories";
 import { savedClaimName } from "../storage/sharedVolume";
 import { isSkippedBy, skipPatterns } from "../storage/skipPatterns";
 

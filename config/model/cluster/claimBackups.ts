@@ -1,5 +1,5 @@
 import { namespaceOwners } from "./installedParts";
-import type { Settings, Site } from "../../sections/settings";
+import type { Settings } from "../../sections/settings";
 import { tenantLabel } from "../../base/kubernetes/tenantLabel";
 
 /* Names for the backups of claims that the program does not know. A job finds them in the cluster. */
@@ -18,9 +18,6 @@ export const liveDatabasesMark = "hybrid.cluster/accept-live-databases";
  * because the kubelet would follow a link that an application puts there.
  */
 export const savedDirectoryMark = "hybrid.cluster/directory";
-
-/** The CronJob that backs up the claims of a site. */
-export const claimsJobName = (site: Site): string => `claims-${site}`;
 
 /** The label by which CloudNativePG marks the claims and pods of a cluster. */
 export const databaseLabel = "cnpg.io/cluster";

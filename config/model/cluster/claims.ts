@@ -3,7 +3,8 @@ import { appsIn } from "../apps/resolved";
 import { visitStorage } from "../cost/storageClaims";
 import type { Settings } from "../../sections/settings";
 import { volumeName } from "../apps/names";
-import { datastoresByClass, homeClassOfVolume } from "../storage/volumeClasses";
+import { datastoresByClass } from "../storage/volumeClasses";
+import { homeClassOfVolume } from "../apps/volumeClasses";
 
 export interface PlannedClaim {
   /** The application or the section. */

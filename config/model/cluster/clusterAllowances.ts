@@ -1,11 +1,9 @@
 import type { Settings } from "../../sections/settings";
-import { appsIn } from "../apps/resolved";
 import type { PlannedFeature } from "../features/plan";
 import { claimsOfPlan } from "../features/planClaims";
 import { hasVendor } from "../nodes/topology";
 import {
   type Allowance,
-  appAllowances,
   bySubject,
   exactRoom,
   hetznerClassesOf,
@@ -45,9 +43,3 @@ export const platformAllowances = (settings: Settings): readonly Allowance[] =>
         ...statedAllowances(settings),
       ]
     : [];
-
-/** All allowances of the settings. The applications of `createApp` are in no settings. */
-export const allowancesOf = (settings: Settings): readonly Allowance[] => [
-  ...appsIn(settings).flatMap(appAllowances),
-  ...platformAllowances(settings),
-];

@@ -1,8 +1,8 @@
 import { spreadCron } from "../backups/schedule";
 import type { Settings } from "../../sections/settings";
 import type { AnyShare } from "../../sections/sharedStorage";
-import { placeOf } from "../apps/shares";
-import { claimsJobName } from "./claimBackups";
+import { placeOf } from "../storage/shares";
+import { claimsJobName } from "../backups/volumeServers";
 import { placementOf } from "../nodes/placement";
 
 function startText(cron: string): string {

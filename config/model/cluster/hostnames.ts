@@ -1,6 +1,6 @@
 import { privateRoots } from "../network/trustedRoots";
 import type { Settings } from "../../sections/settings";
-import { featureHostnames } from "../apps/apps";
+import { featureHostnames } from "../network/gatewayListeners";
 import { publicHostnames } from "../network/homeAccess";
 import { recordTargets } from "../dns/recordTargets";
 import { topologyOf } from "../nodes/topology";

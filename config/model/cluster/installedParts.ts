@@ -1,8 +1,8 @@
 import { charts, type InstalledChart } from "../../../catalog";
 import { containers } from "../../../catalog/containers";
 import { machineVolumes } from "../../../catalog/localPath";
-import { type Exports, exportsOf, wantsBackup } from "../apps/shares";
-import { backupNamespace } from "../backups/server";
+import { type Exports, exportsOf, wantsBackup } from "../storage/shares";
+import { backupNamespace } from "../backups/volumeServers";
 import type { PlannedPods, PlannedRelease } from "../features/plan";
 import { podsOfPlan } from "./pods";
 import type { CoreSettings, Settings, Site } from "../../sections/settings";

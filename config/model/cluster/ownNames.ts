@@ -1,7 +1,7 @@
 import type { Settings } from "../../sections/settings";
 import { isOlder } from "../../base/versions";
 import { gatewayNames } from "./hostnames";
-import { registryOf } from "../apps/readyMade";
+import { registryOf } from "../nodes/mirrors";
 import { hasSite, topologyOf } from "../nodes/topology";
 
 /* Where the cluster resolves its own host names, so that it does not depend on the router. */

@@ -6,6 +6,7 @@ import type { BucketSettings } from "../../sections/bucket";
 import type { JsonObject } from "../../base/json";
 import type { Problem } from "../../problems/problem";
 import type { CoreLogins } from "./coreLogin";
+import type { PlannedObject } from "../../base/kubernetes/object";
 
 /** An object with this annotation stays in the cluster when its feature is switched off. */
 export const keepAnnotation = { "hybrid.cluster/keep": "true" } as const;
@@ -20,22 +21,6 @@ export interface PlannedRelease {
   readonly values: ChartValues;
   /** The key of a feature that installs it in other stacks. It moves between both without an uninstallation. */
   readonly sharedWith?: string;
-}
-
-/**
- * A Kubernetes object of a feature. It contains no secret. Pulumi waits for it unless it has the annotation
- * `pulumi.com/skipAwait`, and for a custom resource only with `pulumi.com/waitFor`.
- */
-export interface PlannedObject {
-  readonly apiVersion: string;
-  readonly kind: string;
-  readonly metadata: {
-    readonly name: string;
-    readonly namespace?: string;
-    readonly labels?: Readonly<Record<string, string>>;
-    readonly annotations?: Readonly<Record<string, string>>;
-  };
-  readonly [field: string]: unknown;
 }
 
 /** Pods that no chart's entry lists, such as those that an operator creates. */

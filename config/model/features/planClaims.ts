@@ -2,7 +2,8 @@ import { releaseValues } from "../../../catalog/values";
 import { textOrEmpty, valueAt } from "../../base/values";
 import type { Settings } from "../../sections/settings";
 import { claimedGib } from "../cost/quantity";
-import type { Plan, PlannedObject, PlannedRelease } from "./plan";
+import type { Plan, PlannedRelease } from "./plan";
+import type { PlannedObject } from "../../base/kubernetes/object";
 import { objectsOf } from "./planObjects";
 
 export interface ClaimOfPlan {

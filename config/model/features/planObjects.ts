@@ -1,4 +1,5 @@
-import { keepAnnotation, type Plan, type PlannedObject } from "./plan";
+import { keepAnnotation, type Plan } from "./plan";
+import type { PlannedObject } from "../../base/kubernetes/object";
 
 /** The namespaces of a plan as objects. */
 export const namespacesOf = ({

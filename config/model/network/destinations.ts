@@ -1,5 +1,5 @@
 import { portRule } from "../../base/kubernetes/networkRules";
-import type { AppPort } from "../apps/ports";
+import type { AppPort } from "./ports";
 
 /* The hosts and networks in an application's `egress`, and those that the program adds. */
 

@@ -1,5 +1,8 @@
 import type { TenantListener } from "../features/plan";
 import type { Settings } from "../../sections/settings";
+import { publicHostnames } from "./homeAccess";
+import type { DnsSettings } from "../dns/parseZones";
+import { managedZones } from "../dns/managedZones";
 
 type Gateway = Pick<Settings["gateway"], "proxy">;
 
@@ -32,3 +35,51 @@ export const hasTenants = ({ features = [] }: Pick<Settings, "features">): boole
 /** Whether the routes of a listener can get requests for a host name. A wildcard matches one label or more. */
 export const covers = (listener: string, hostname: string): boolean =>
   listener.startsWith("*.") ? hostname.endsWith(listener.slice(1)) : listener === hostname;
+
+type GatewaySettings = Pick<Settings, "gateway"> & { readonly dns: DnsSettings };
+
+/**
+ * Host names of the Gateway's listeners: those of the stack file, and what the routes need. Host names
+ * directly below a zone of `dns` share a wildcard certificate; any other one gets its own.
+ */
+export function listenersFor(
+  { gateway, dns }: GatewaySettings,
+  routed: readonly string[],
+): readonly string[] {
+  const hostnames = [...gateway.hostnames];
+  const zones = managedZones(dns);
+  for (const hostname of routed) {
+    const parent = hostname.slice(hostname.indexOf(".") + 1);
+    if (hostnames.includes(hostname) || hostnames.includes(`*.${parent}`)) continue;
+    hostnames.push(zones.includes(parent) ? `*.${parent}` : hostname);
+  }
+  return hostnames;
+}
+
+/** The host names of the enabled features, each with the key of its section. */
+export const featureHostnames = ({
+  features = [],
+}: Pick<Settings, "features">): readonly { readonly key: string; readonly hostname: string }[] =>
+  features.flatMap(({ key, plan }) =>
+    [
+      ...new Set([
+        ...(plan.hostnames ?? []),
+        ...[...(plan.routes ?? []), ...(plan.tenantListeners ?? [])].map((route) => route.hostname),
+      ]),
+    ].map((hostname) => ({ key, hostname })),
+  );
+
+/** The listeners for the applications and features of the stack file, and for more host names. */
+export const listenerHostnames = (
+  { apps = [], ...settings }: GatewaySettings & Partial<Pick<Settings, "apps" | "features">>,
+  more: readonly string[] = [],
+): readonly string[] => {
+  // A tenant never shares a wildcard listener.
+  const ofTenants = new Set(tenantListenersOf(settings).map(({ hostname }) => hostname));
+  const routed = [
+    ...publicHostnames(apps),
+    ...featureHostnames(settings).map(({ hostname }) => hostname),
+    ...more,
+  ].filter((hostname) => !ofTenants.has(hostname));
+  return [...listenersFor(settings, routed), ...ofTenants];
+};

@@ -1,5 +1,5 @@
 import { isRecord } from "../../base/values";
-import { defaultTalosFor, newestTalos } from "../../base/versions";
+import { defaultTalosFor, newestTalos } from "../../../catalog/talosVersions";
 
 type Sections = Readonly<Record<string, unknown>>;
 

@@ -1,6 +1,7 @@
 import { siteLabelKey } from "../../base/kubernetes/siteLabel";
 import { toStrings, valueAt } from "../../base/values";
-import { kubeletMinorsBehind, minorDistance } from "../../base/versions";
+import { minorDistance } from "../../base/versions";
+import { kubeletMinorsBehind } from "../../../catalog/talosVersions";
 import type { CoreSettings, NodeSettings } from "../../sections/settings";
 import { standardMtuBytes } from "../../sections/values/mtu";
 import type { ValidParts } from "../../sections/values/validParts";

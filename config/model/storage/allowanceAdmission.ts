@@ -4,7 +4,7 @@ import {
   cel,
   isAmong,
 } from "../../base/kubernetes/admissionPolicy";
-import type { PlannedObject } from "../features/plan";
+import type { PlannedObject } from "../../base/kubernetes/object";
 import {
   allowanceLabel,
   allowanceQuotaName,

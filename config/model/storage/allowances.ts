@@ -2,7 +2,6 @@ import { charts } from "../../../catalog";
 import { sum } from "../../base/sum";
 import { valueAt } from "../../base/values";
 import type { Settings } from "../../sections/settings";
-import type { App } from "../apps/app";
 import { hasVendor } from "../nodes/topology";
 import { hcloudStorageClass } from "./volumeClasses";
 
@@ -101,13 +100,6 @@ export const exactRoom = (sizesGiB: readonly number[]): Room & Pick<Allowance, "
   totalGiB: sum(sizesGiB),
   sizesGiB,
 });
-
-export function appAllowances(app: Pick<App, "name" | "site" | "volumes">): readonly Allowance[] {
-  const sizesGiB = Object.values(app.volumes);
-  if (app.site !== "vps" || sizesGiB.length === 0) return [];
-  const subject = { namespace: app.name, storageClass: hcloudStorageClass };
-  return [{ ...subject, ...exactRoom(sizesGiB), source: "application", owner: app.name }];
-}
 
 /**
  * For each namespace and class whose claims exceed its allowances, the entry of `hybrid:hetznerVolumes` that covers them.

@@ -1,12 +1,8 @@
 import type { AnyShare } from "../../sections/sharedStorage";
 import type { App } from "../apps/app";
+import { directoryIn, type Exports, named } from "./shares";
 
 /* The directories that an application has in shares. */
-
-export interface Exports {
-  readonly sharedStorage?: AnyShare | undefined;
-  readonly shares?: Readonly<Record<string, AnyShare>> | undefined;
-}
 
 /** One entry of `shared`. */
 export interface SharedDirectory {
@@ -17,10 +13,6 @@ export interface SharedDirectory {
   readonly storage: AnyShare | undefined;
   readonly directory: string;
 }
-
-/** The checks also pass the invalid entries of `hybrid:shares`, which are undefined. */
-export const named = (name: string, share: AnyShare | undefined): AnyShare | undefined =>
-  share?.node === undefined ? share : { ...share, name };
 
 export const sharedDirectoriesOf = (
   { shared = {} }: Pick<App, "shared">,
@@ -38,3 +30,19 @@ export const sharedDirectoriesOf = (
 export const shareNodesOfApp = (app: Pick<App, "shared">, exports: Exports): readonly string[] => [
   ...new Set(sharedDirectoriesOf(app, exports).flatMap(({ storage }) => storage?.node ?? [])),
 ];
+
+type Sharer = Pick<App, "shared" | "replacedVolumes" | "skipBackup">;
+
+/** The directories that have the backup of the volume that they replace, each as an export of its own. */
+export const inheritedBackupsOf = (
+  app: Sharer,
+  exports: Exports,
+): readonly (AnyShare & { readonly mountPath: string })[] =>
+  sharedDirectoriesOf(app, exports).flatMap(({ mountPath, storage, directory }) =>
+    storage &&
+    !storage.backup &&
+    app.replacedVolumes?.includes(mountPath) &&
+    !app.skipBackup?.includes(mountPath)
+      ? { mountPath, ...(directory === "." ? storage : directoryIn(storage, directory)) }
+      : [],
+  );

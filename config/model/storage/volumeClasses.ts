@@ -1,4 +1,3 @@
-import type { App } from "../apps/app";
 import type { Settings, Site } from "../../sections/settings";
 import { valueAt } from "../../base/values";
 import { isUntainted, isVm, type TopologyNode, type TopologySettings } from "../nodes/topology";
@@ -19,7 +18,7 @@ export const machineProvisioner = "hybrid.cluster/machine-volumes";
 export const machineVolume = "volumes";
 export const machineVolumesDirectory = `/var/mnt/${machineVolume}`;
 
-type Cluster = Pick<TopologySettings, "nodes">;
+export type Cluster = Pick<TopologySettings, "nodes">;
 
 /** The size of a node's partition `volumes`; 0 without one. */
 export const volumesGiBOf = ({ machine }: TopologyNode): number =>
@@ -69,21 +68,3 @@ export function siteOfClass(name: string): Site | undefined {
   if (name === hcloudStorageClass) return "vps";
   return name.split("-")[0] === proxmoxStorageClass ? "home" : undefined;
 }
-
-/** The existing machine that has the volumes of an application; undefined if they are elsewhere. */
-export function machineOfApp(
-  cluster: Cluster,
-  { site, node }: { readonly site: Site; readonly node?: string | undefined },
-): string | undefined {
-  if (volumeClassOf(cluster, site, node) !== machineStorageClass) return undefined;
-  return node ?? volumeNodesAtHome(cluster)[0]?.name;
-}
-
-/** The StorageClass of one volume of an application at home. */
-export const homeClassOfVolume = (
-  { volumesOn, datastores }: Pick<App, "volumesOn" | "datastores">,
-  path: string,
-): string =>
-  volumesOn
-    ? machineStorageClass
-    : [proxmoxStorageClass, datastores?.[path] ?? []].flat().join("-");

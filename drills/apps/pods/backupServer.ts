@@ -1,7 +1,8 @@
 import { images } from "../../../catalog/images";
 import { readMaintenance } from "../../../cli/backups/server/maintenance";
 import { Connection } from "../../../components/kubernetes/connection";
-import { backupNamespace, maintenanceName } from "../../../config/model/backups/server";
+import { maintenanceName } from "../../../config/model/backups/server";
+import { backupNamespace } from "../../../config/model/backups/volumeServers";
 import { waitFor } from "../../grounds/daemons/command";
 import type { Image } from "../../grounds/realNode/images";
 import { drillAddress } from "../../grounds/realNode/network";

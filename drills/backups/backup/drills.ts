@@ -1,7 +1,8 @@
 import { claimClientName } from "../../../components/backup/claims/pods";
-import { backupMark, claimsJobName } from "../../../config/model/cluster/claimBackups";
+import { backupMark } from "../../../config/model/cluster/claimBackups";
 import { reportsConfigMap, reportsOf } from "../../../config/model/backups/reports";
-import { backupNamespace, serverName, serverPort } from "../../../config/model/backups/server";
+import { serverName, serverPort } from "../../../config/model/backups/server";
+import { backupNamespace, claimsJobName } from "../../../config/model/backups/volumeServers";
 import { type Json, mergeJson, objectAt, objectsAt, textAt } from "../../../config/base/json";
 import { run } from "../../../config/base/processes";
 import { tenantBackupClass } from "../../../config/base/kubernetes/tenantLabel";

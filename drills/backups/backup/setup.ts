@@ -1,5 +1,5 @@
 import { images } from "../../../catalog/images";
-import { backupNamespace } from "../../../config/model/backups/server";
+import { backupNamespace } from "../../../config/model/backups/volumeServers";
 import { type JsonObject, mergeJson } from "../../../config/base/json";
 import { onSite } from "../../../config/base/kubernetes/siteLabel";
 import { namespace as storageNamespace } from "../../../features/buckets/requests";

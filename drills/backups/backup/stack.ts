@@ -10,7 +10,7 @@ import { programOf } from "../../grounds/daemons/prerequisites";
 import type { Context } from "../../grounds/realNode/pods/podDrill";
 import { type Conversation, hybrid as start, shell } from "../../harness/hybrid";
 import { backupSecretKeys } from "../../../config/base/secrets/coreSecrets";
-import { fullKey } from "../../../config/file/stackKeys";
+import { fullKey } from "../../../config/file/configKeys";
 import { idleCron } from "../../grounds/idleCron";
 import { bucketKey, bucketName, endpoint } from "./s3Server";
 

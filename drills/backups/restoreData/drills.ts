@@ -23,7 +23,8 @@ import { bucketFolder, bucketVariables } from "../../../components/uploads/bucke
 import { backupMark } from "../../../config/model/cluster/claimBackups";
 import { objectsJob } from "../../../config/model/backups/objects";
 import { recordName } from "../../../config/base/pulumi/restoreRun";
-import { backupNamespace, repositoriesFolder } from "../../../config/model/backups/server";
+import { repositoriesFolder } from "../../../config/model/backups/server";
+import { backupNamespace } from "../../../config/model/backups/volumeServers";
 import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
 import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
 import { containerSecurity } from "../../../config/base/kubernetes/containerSecurity";

@@ -17,7 +17,8 @@ import {
   shareLinks,
   shareMountPoint,
 } from "../../../config/model/storage/machineShares";
-import { backupNamespace, repositoryUrl } from "../../../config/model/backups/server";
+import { repositoryUrl } from "../../../config/model/backups/server";
+import { backupNamespace } from "../../../config/model/backups/volumeServers";
 import { type JsonObject, numberAt, objectAt, textAt } from "../../../config/base/json";
 import { machineVolume } from "../../../config/model/storage/volumeClasses";
 import { sharedStorageClass } from "../../../config/sections/sharedStorage";

@@ -9,7 +9,7 @@ import {
 } from "../../../config/model/storage/machineShares";
 import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import { emptySharesOf } from "../../../config/model/apps/shareChecks";
-import { backupNamespace } from "../../../config/model/backups/server";
+import { backupNamespace } from "../../../config/model/backups/volumeServers";
 import { sharesNamespace } from "../../../config/sections/sharedStorage";
 import { savedClaimName } from "../../../config/model/storage/sharedVolume";
 import { DrillBucket } from "../../grounds/cluster/bucket";

@@ -8,12 +8,8 @@ import { judgeCronJob } from "../../../cli/health/backupJudge";
 import { appBackupFindings } from "../../../cli/health/doctor/appBackups";
 import { readBackupObjects } from "../../../cli/health/doctor/judgedBackups";
 import { Connection } from "../../../components/kubernetes/connection";
-import {
-  backupNamespace,
-  maintenanceName,
-  repositoryUrl,
-  serverPort,
-} from "../../../config/model/backups/server";
+import { maintenanceName, repositoryUrl, serverPort } from "../../../config/model/backups/server";
+import { backupNamespace } from "../../../config/model/backups/volumeServers";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { shareCheckName } from "../../../config/model/apps/shareChecks";
 import { messageOf } from "../../../config/base/messageOf";

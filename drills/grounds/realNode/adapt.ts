@@ -9,7 +9,7 @@ import {
   valueAt,
 } from "../../../config/base/json";
 import { ownValue } from "../../../config/base/values";
-import { modelKeySecret } from "../../../config/model/apps/secrets";
+import { modelKeySecret } from "../../../config/model/cluster/modelKey";
 import { type Authority, selfSigned } from "../../../simulation/certificates";
 import { type ApiObject, described, referenceTo } from "../../../lab/kubernetes/apiObject";
 import { fullName } from "./images";

@@ -4,7 +4,7 @@ import { schematic, snapshotLabels } from "../../../components/talos/schematic";
 import { type Json, valueAt } from "../../../config/base/json";
 import { guestAgent } from "../../../config/model/nodes/talosExtensions";
 import type { HeldVersions } from "../../../config/deployed/state/upgradeRun";
-import { newestTalos, previousTalos } from "../../../config/base/versions";
+import { newestTalos, previousTalos } from "../../../catalog/talosVersions";
 import { addSnapshot } from "../../../simulation/hetzner/catalogue";
 import { HetznerCloud } from "../../../simulation/hetzner/cloud";
 import { recordsOf } from "../../../simulation/talos/records";

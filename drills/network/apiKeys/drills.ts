@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { statusThrough } from "../../../cli/health/status/clusterStatus";
 import { inferenceNamespace, keySecrets } from "../../../components/inference/names";
 import { mergeJson, textAt } from "../../../config/base/json";
-import { modelKeySecret } from "../../../config/model/apps/secrets";
+import { modelKeySecret } from "../../../config/model/cluster/modelKey";
 import { at } from "../../grounds/daemons/vault/configuration";
 import { healthy } from "../../grounds/daemons/vault/stage";
 import { type Drill, DrillContext } from "../../harness/drill";

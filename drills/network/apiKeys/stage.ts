@@ -7,7 +7,7 @@ import { inferenceNamespace, keySecrets } from "../../../components/inference/na
 import { Connection } from "../../../components/kubernetes/connection";
 import { tlsSecret } from "../../../components/vault/certificates";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
-import { modelKeySecret } from "../../../config/model/apps/secrets";
+import { modelKeySecret } from "../../../config/model/cluster/modelKey";
 import { everything } from "../../../tests/support/programGraph";
 import { settingsInput } from "../../../tests/support/settings";
 import { at, flavor, runStep } from "../../grounds/daemons/vault/configuration";

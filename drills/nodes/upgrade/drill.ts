@@ -12,7 +12,7 @@ import type { Finished } from "../../../lab/lab";
 import { randomNumbers } from "../../harness/randomNumbers";
 import { enginesOf } from "../../../lab/supervisor/labProcesses";
 import { runUpgrade, withValues } from "./command";
-import { previousTalos } from "../../../config/base/versions";
+import { previousTalos } from "../../../catalog/talosVersions";
 import { observe, versionsOf } from "../../grounds/cluster/observer";
 
 const oldTalos = "v1.12.11";

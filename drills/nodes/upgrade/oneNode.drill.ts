@@ -3,7 +3,7 @@ import path from "node:path";
 import { parseDocument } from "yaml";
 import { textAt } from "../../../config/base/json";
 import { root } from "../../../config/base/root";
-import { newestTalos } from "../../../config/base/versions";
+import { newestTalos } from "../../../catalog/talosVersions";
 import { type Declaration, ownerTools } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
 import { checkEnd, fails } from "../../harness/hybrid";

@@ -6,7 +6,7 @@ import { type JsonObject, mergeJson, objectAt } from "../../../config/base/json"
 import { fieldManager } from "../../../config/base/kubernetes/fieldManager";
 import type { RunResult } from "../../../config/base/processes";
 import { root } from "../../../config/base/root";
-import { fullKey } from "../../../config/file/stackKeys";
+import { fullKey } from "../../../config/file/configKeys";
 import { type ApiObject, referenceTo } from "../../../lab/kubernetes/apiObject";
 import { externalSecretsDefinitions } from "../../../lab/kubernetes/definitions/secrets";
 import { stackFileYaml } from "../../../simulation/engine/dummyStack";

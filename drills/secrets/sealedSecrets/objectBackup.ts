@@ -5,7 +5,7 @@ import { nameOf } from "../../../cli/stack/cluster/objects";
 import { objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { outputOf } from "../../../config/base/processes";
 import { objectsJob, objectsSuffix } from "../../../config/model/backups/objects";
-import { backupNamespace } from "../../../config/model/backups/server";
+import { backupNamespace } from "../../../config/model/backups/volumeServers";
 import { adminKubeconfigOf } from "../../grounds/cluster/cluster";
 import { type Estate, fieldOf, objectsOf } from "../../grounds/cluster/estate";
 import { tokenOf } from "../../harness/controller";

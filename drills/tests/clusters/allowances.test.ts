@@ -42,9 +42,9 @@ import {
   allowanceManager,
   allowanceQuota,
 } from "../../../config/model/storage/allowanceQuota";
-import { allowancesOf } from "../../../config/model/cluster/clusterAllowances";
+import { allowancesOf } from "../../../config/model/apps/allowances";
 import { limitedClassesOf, type Room } from "../../../config/model/storage/allowances";
-import type { PlannedObject } from "../../../config/model/features/plan";
+import type { PlannedObject } from "../../../config/base/kubernetes/object";
 import type { Settings } from "../../../config/sections/settings";
 import type { ControlPlane } from "../../../lab/controlPlane/controlPlane";
 import { describeWithControlPlane, until } from "../../../lab/tests/supervisor/testLab";

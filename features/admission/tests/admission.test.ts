@@ -4,7 +4,7 @@ import type { Plan } from "../../../config/model/features/plan";
 import { objectsAt, type JsonObject } from "../../../config/base/json";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { tenantLabel } from "../../../config/base/kubernetes/tenantLabel";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import { rulesWith } from "../../../policies/rules";
 import { machineNode } from "../../../tests/support/hardware";

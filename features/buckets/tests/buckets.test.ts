@@ -1,4 +1,4 @@
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { packViolations } from "../../../tests/features/packViolations";
 import { exampleInput } from "../../../tests/support/examples";
 import { recordStack } from "../../../tests/support/featureExamples";

@@ -7,7 +7,7 @@ import { type JsonObject, objectAt, textAt, valueAt } from "../../../config/base
 import { nodeHostnames } from "../../../config/model/cluster/ownNames";
 import type { CoreSettings } from "../../../config/sections/settings";
 import { parseStackFile } from "../../../config/file/stackText";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { packViolations } from "../../../tests/features/packViolations";
 import { CiliumPolicies, coreDns } from "../../../tests/support/ciliumPolicies";
 import { completeText, exampleInput } from "../../../tests/support/examples";

@@ -4,7 +4,7 @@ import { charts } from "../../../catalog";
 import { renderedFiles } from "../../../cli/deploy/render/renderedFiles";
 import { objectsOf } from "../../../config/model/features/planObjects";
 import { type JsonObject, textAt, valueAt } from "../../../config/base/json";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { CiliumPolicies } from "../../../tests/support/ciliumPolicies";
 import { exampleInput } from "../../../tests/support/examples";
 import type { Sections } from "../../../tests/support/featureExamples";

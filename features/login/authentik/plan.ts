@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
-import type { Plan, PlannedObject } from "../../../config/model/features/plan";
+import type { Plan } from "../../../config/model/features/plan";
 import { keyNumberOf } from "../../../config/sections/keyNumbers";
 import { containerSecurity, nonRootPod } from "../../../config/base/kubernetes/containerSecurity";
-import { kubernetesObject } from "../../../config/base/kubernetes/object";
+import { kubernetesObject, type PlannedObject } from "../../../config/base/kubernetes/object";
 import { secretVariable } from "../../../config/base/kubernetes/secretVariable";
 import { placementOf, withReplicas } from "../../../config/model/nodes/placement";
 import type { CoreSettings } from "../../../config/sections/settings";

@@ -1,4 +1,4 @@
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import type { Sections } from "../../../tests/support/featureExamples";
 import { features } from "../..";
 import { keycloak, problemsOf, sectionsWith, wiki } from "./stacks";

@@ -3,7 +3,7 @@ import type { Feature, Features } from "../../../config/model/features/feature";
 import type { Plan } from "../../../config/model/features/plan";
 import { type JsonObject, textAt } from "../../../config/base/json";
 import type { Settings } from "../../../config/sections/settings";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { exampleInput } from "../../../tests/support/examples";
 import type { Sections } from "../../../tests/support/featureExamples";
 import type { Request } from "../../../tests/support/recordProgram";

@@ -1,11 +1,11 @@
 import { isStopped } from "../../../config/model/apps/stopped";
 import { completeAppsOf } from "../../../config/checks/common/appEntries";
-import type { Plan, PlannedObject } from "../../../config/model/features/plan";
+import type { Plan } from "../../../config/model/features/plan";
 import { editFix, settingFix } from "../../../config/problems/fix";
 import { clusterwidePolicy } from "../../../config/base/kubernetes/ciliumPolicy";
-import { kubernetesObject } from "../../../config/base/kubernetes/object";
+import { kubernetesObject, type PlannedObject } from "../../../config/base/kubernetes/object";
 import { podsOf, tcp } from "../../../config/base/kubernetes/networkRules";
-import { eachPort, publishedPortsOf } from "../../../config/model/apps/ports";
+import { eachPort, publishedPortsOf } from "../../../config/model/network/ports";
 import { publicHostnames } from "../../../config/model/network/homeAccess";
 import { scalesToZero } from "../../../config/model/apps/scaleToZero";
 import { isUntainted } from "../../../config/model/nodes/topology";

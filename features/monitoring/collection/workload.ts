@@ -1,11 +1,12 @@
 import { createHash } from "node:crypto";
 import type { Placement, ContainerSize } from "../../../catalog/chart";
 import { resourcesOf } from "../../../catalog/values";
-import type { PlannedObject, PlannedPods } from "../../../config/model/features/plan";
+import type { PlannedPods } from "../../../config/model/features/plan";
 import { containerSecurity } from "../../../config/base/kubernetes/containerSecurity";
 import {
-  kubernetesObject,
   type ContainerSpec,
+  kubernetesObject,
+  type PlannedObject,
   type PodSpec,
   type RoleRule,
   type ServiceSpec,

@@ -17,7 +17,7 @@ import {
   prometheusImages,
 } from "../../../drills/grounds/realNode/monitoring/operator";
 import { type Program, renderProgram, settingsOf } from "../../../drills/grounds/program";
-import { fullKey } from "../../../config/file/stackKeys";
+import { fullKey } from "../../../config/file/configKeys";
 import { nameOf } from "../../../cli/stack/cluster/objects";
 import { hostname, ports } from "./receivers";
 

@@ -1,7 +1,7 @@
 import { features } from "../..";
 import { objectAt, objectsAt, textAt } from "../../../config/base/json";
 import { sum } from "../../../config/base/sum";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { exampleInput } from "../../../tests/support/examples";
 import { recordStack } from "../../../tests/support/featureExamples";
 import { collectedMetrics } from "./collectedMetrics";

@@ -1,5 +1,5 @@
 import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { settingsInput } from "../../../tests/support/settings";
 import { features } from "../..";
 

@@ -4,7 +4,7 @@ import type { Plan } from "../../../config/model/features/plan";
 import { receivedBy } from "../../../config/model/features/requests";
 import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
 import type { Settings } from "../../../config/sections/settings";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import type { Sections } from "../../../tests/support/featureExamples";
 import { everything } from "../../../tests/support/programGraph";
 import { settingsInput } from "../../../tests/support/settings";

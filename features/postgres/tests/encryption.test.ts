@@ -13,7 +13,7 @@ import { movesArchive } from "../../../config/deployed/state/archive";
 import { isSeed } from "../../../config/deployed/state/seed";
 import { archiveKey, archiveKeySecret } from "../../../config/model/backups/archive";
 import type { BucketSettings } from "../../../config/sections/bucket";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { testedFile } from "../../../migrations/backups/clearArchive";
 import { StoredObjects } from "../../../tests/cli/backups/storedObjects";
 import { pulumiOf } from "../../../tests/cli/doctor/deployed";

@@ -11,7 +11,7 @@ import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/bas
 import { memoryOnOneVps } from "../../../config/model/cluster/memory";
 import { root } from "../../../config/base/root";
 import type { Settings } from "../../../config/sections/settings";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { packViolations } from "../../../tests/features/packViolations";
 import { exampleInput } from "../../../tests/support/examples";
 import { recordStack } from "../../../tests/support/featureExamples";

@@ -2,7 +2,7 @@ import {
   fixedFeatureProblems,
   fixedFeatureSettings,
 } from "../../../config/deployed/state/features";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { exampleInput } from "../../../tests/support/examples";
 import { postgres } from "..";
 import { appDatabases } from "../databases";

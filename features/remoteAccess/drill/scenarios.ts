@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { homeAccessOf } from "../../../config/model/network/homeAccess";
+import { homeAccessOf } from "../../../platform/homeAccess/model";
 import type { Context } from "../../../drills/grounds/cilium/deployment";
 import { type Attempt, failuresOf } from "../../../drills/grounds/cilium/probes";
 import type { CiliumStage } from "../../../drills/grounds/cilium/stage";

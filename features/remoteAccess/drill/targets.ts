@@ -1,4 +1,4 @@
-import { homeAccessOf } from "../../../config/model/network/homeAccess";
+import { homeAccessOf } from "../../../platform/homeAccess/model";
 import type { Probe } from "../../../drills/grounds/cilium/flow";
 import type { Attempt } from "../../../drills/grounds/cilium/probes";
 import type { CiliumStage } from "../../../drills/grounds/cilium/stage";

@@ -1,4 +1,4 @@
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { exampleInput } from "../../../tests/support/examples";
 import { features } from "../..";
 import { sectionsWith } from "./stack";

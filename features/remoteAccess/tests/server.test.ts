@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Json, textAt } from "../../../config/base/json";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { packViolations } from "../../../tests/features/packViolations";
 import { recordStack } from "../../../tests/support/featureExamples";
 import { unwrapSecret } from "../../../tests/support/record";

@@ -1,5 +1,5 @@
 import type { Settings } from "../../../config/sections/settings";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { exampleInput } from "../../../tests/support/examples";
 import { features } from "../..";
 import { publicKeyOf } from "../keys";

@@ -1,6 +1,6 @@
 import { features } from "../..";
 import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { CiliumPolicies } from "../../../tests/support/ciliumPolicies";
 import { exampleInput } from "../../../tests/support/examples";
 import { recordStack, type Sections } from "../../../tests/support/featureExamples";

@@ -1,5 +1,4 @@
-import type { PlannedObject } from "../../../config/model/features/plan";
-import { boundPolicy } from "../../../config/base/kubernetes/object";
+import { boundPolicy, type PlannedObject } from "../../../config/base/kubernetes/object";
 import { podsOf, tcp } from "../../../config/base/kubernetes/networkRules";
 import { cloudNativePg, images } from "../../postgres/chart";
 import { cnpgApi } from "../../postgres/databases";

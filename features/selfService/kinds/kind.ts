@@ -1,4 +1,4 @@
-import type { PlannedObject } from "../../../config/model/features/plan";
+import type { PlannedObject } from "../../../config/base/kubernetes/object";
 import { namespaceOf, type RoleRule, type TenantRequest } from "../../tenants/requests";
 import { templating } from "../packages";
 

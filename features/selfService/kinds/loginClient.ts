@@ -1,6 +1,6 @@
 import querystring from "node:querystring";
 import type { EnabledSection } from "../../../config/model/features/feature";
-import type { PlannedObject } from "../../../config/model/features/plan";
+import type { PlannedObject } from "../../../config/base/kubernetes/object";
 import { valueAt } from "../../../config/base/values";
 import { namespace } from "../chart";
 import { composed, composedSecret, condition, hostnameSchema, type Kind, name } from "./kind";

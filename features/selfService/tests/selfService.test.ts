@@ -1,6 +1,6 @@
 import { routeObject } from "../../../components/features/routeObject";
 import { objectsOf } from "../../../config/model/features/planObjects";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { packViolations } from "../../../tests/features/packViolations";
 import { exampleInput } from "../../../tests/support/examples";
 import { recordStack } from "../../../tests/support/featureExamples";

@@ -2,7 +2,7 @@ import { features } from "../..";
 import { objectsOf } from "../../../config/model/features/planObjects";
 import { type JsonObject, textAt } from "../../../config/base/json";
 import type { Settings } from "../../../config/sections/settings";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { exampleInput } from "../../../tests/support/examples";
 import type { Sections } from "../../../tests/support/featureExamples";
 import { recordApps } from "../../../tests/support/recordApps";

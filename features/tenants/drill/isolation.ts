@@ -1,8 +1,10 @@
 import { gatewayName, gatewayNamespace, gatewaySpec } from "../../../components/gateway/gateway";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
-import { listenerHostnames } from "../../../config/model/apps/apps";
-import { tenantListenersOf } from "../../../config/model/network/gatewayListeners";
+import {
+  listenerHostnames,
+  tenantListenersOf,
+} from "../../../config/model/network/gatewayListeners";
 import type { Drill, DrillContext } from "../../../drills/harness/drill";
 import type { ApiClient } from "../../../lab/kubernetes/apiClient";
 import { type ApiObject, referenceTo } from "../../../lab/kubernetes/apiObject";

@@ -8,7 +8,8 @@ import {
 import { accessOfText } from "../../../components/kubernetes/clusterAccess";
 import { Connection } from "../../../components/kubernetes/connection";
 import { fieldManager } from "../../../components/kubernetes/objectAnnotations";
-import type { Plan, PlannedObject } from "../../../config/model/features/plan";
+import type { Plan } from "../../../config/model/features/plan";
+import type { PlannedObject } from "../../../config/base/kubernetes/object";
 import { isKept, objectsOf, qualifiedName } from "../../../config/model/features/planObjects";
 import { allowanceManager, allowanceQuota } from "../../../config/model/storage/allowanceQuota";
 import { platformAllowances } from "../../../config/model/cluster/clusterAllowances";

@@ -3,11 +3,14 @@ import { featureType, switchedOffNotes } from "../../../config/deployed/state/fe
 import type { Plan } from "../../../config/model/features/plan";
 import { isKept, objectsOf } from "../../../config/model/features/planObjects";
 import { receivedBy } from "../../../config/model/features/requests";
-import { listenerHostnames } from "../../../config/model/apps/apps";
-import { hasTenants, tenantListenersOf } from "../../../config/model/network/gatewayListeners";
+import {
+  hasTenants,
+  listenerHostnames,
+  tenantListenersOf,
+} from "../../../config/model/network/gatewayListeners";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import type { Settings } from "../../../config/sections/settings";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { packViolations } from "../../../tests/features/packViolations";
 import { exampleInput } from "../../../tests/support/examples";
 import { recordStack, type Sections } from "../../../tests/support/featureExamples";

@@ -15,10 +15,10 @@ import {
   textAt,
 } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
-import { listenerHostnames } from "../../../config/model/apps/apps";
+import { listenerHostnames } from "../../../config/model/network/gatewayListeners";
 import { root } from "../../../config/base/root";
 import type { Settings } from "../../../config/sections/settings";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { backupServerFor } from "../../../tests/support/backupServer";
 import { recordGraph } from "../../../tests/support/programGraph";
 import fc from "../../../tests/support/properties";

@@ -4,12 +4,12 @@ import { type Program, programRule } from "../../engine/rule";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { collectUnknowns, known } from "../../engine/unknown";
 import { formatJson, textOrEmpty, toText, valueAt } from "../../../config/base/values";
+import { parseVersion } from "../../../config/base/versions";
 import {
   kubeletMinorsBehind,
-  parseVersion,
   supportedVersions,
   talosReleaseOf,
-} from "../../../config/base/versions";
+} from "../../../catalog/talosVersions";
 
 const controlPlaneImages = ["apiServer", "controllerManager", "scheduler"] as const;
 

@@ -6,7 +6,7 @@ import { backupJob, restoreJob } from "../../../components/apps/volumeBackup";
 import { appsIn } from "../../../config/model/apps/resolved";
 import { type JsonObject, objectAt, objectsAt } from "../../../config/base/json";
 import type { Settings } from "../../../config/sections/settings";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { features } from "../../../features";
 import {
   deployedProject,

@@ -1,7 +1,7 @@
 import { platform } from "../../../cli/backups/data/platform";
 import { type JsonObject, objectsAt } from "../../../config/base/json";
 import { objectsJob } from "../../../config/model/backups/objects";
-import { backupNamespace } from "../../../config/model/backups/server";
+import { backupNamespace } from "../../../config/model/backups/volumeServers";
 import { closeFakes } from "../../support/fakeCluster";
 import { BackupCluster, bucket, wiki } from "./cluster";
 

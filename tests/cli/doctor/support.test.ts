@@ -1,7 +1,7 @@
 import { defaultVersions } from "../../../catalog/images";
 import { exitCode } from "../../../cli/health/checks/runChecks";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { newestTalos, talosctlFor } from "../../../config/base/versions";
+import { newestTalos, talosctlFor } from "../../../catalog/talosVersions";
 import { stateText } from "../../support/fakePulumi";
 import { ran } from "../../support/runHybrid";
 import { checkContext, type ContextInput, runCheck } from "./checkContext";

@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import { optionWords } from "../../support/optionWords";
 import { root } from "../../../config/base/root";
 import { parseStackFile } from "../../../config/file/stackText";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { features } from "../../../features";
 import { type CommandInput, runHybrid } from "../../support/runHybrid";
 

@@ -13,7 +13,7 @@ import { appsIn } from "../../../config/model/apps/resolved";
 import { placeholderProblems } from "../../../config/checks/input/placeholders";
 import { parseSettings } from "../../../config/stackSettings";
 import { parseStackFile } from "../../../config/file/stackText";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { features } from "../../../features";
 import { soldOutSetting } from "../../../simulation/http/hetzner";
 import { hostNetworkSetting } from "../../../simulation/http/proxmox";

@@ -2,7 +2,7 @@ import { hasOtherEdit } from "../../../cli/commands/upgrade/findings";
 import { nodeDocuments } from "../../../components/talos/machineDocuments";
 import { heldVersionPatches } from "../../../components/talos/versions";
 import type { Json } from "../../../config/base/json";
-import { newestTalos, previousTalos } from "../../../config/base/versions";
+import { newestTalos, previousTalos } from "../../../catalog/talosVersions";
 import { clusterMtu } from "../../../config/model/network/mtuChain";
 import type { NodeSettings, Settings } from "../../../config/sections/settings";
 import { settings } from "../../support/settings";

@@ -9,7 +9,7 @@ import { root } from "../../../config/base/root";
 import type { Settings } from "../../../config/sections/settings";
 import { parseSettings } from "../../../config/stackSettings";
 import { loadSettings } from "../../support/loadSettings";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { features } from "../../../features";
 import { settings as heldSettings } from "../../support/settings";
 import { completeText, exampleInput, exampleNames } from "../../support/examples";

@@ -2,8 +2,8 @@ import { defaultVersions } from "../../../catalog/images";
 import { readEvents } from "../../../cli/deploy/preview/events";
 import { previewReport } from "../../../cli/deploy/preview/report";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { validate } from "../../../config/validate";
-import { newestTalos, versionObstacle } from "../../../config/base/versions";
+import { validate } from "../../../platform/settings/validate";
+import { newestTalos, versionObstacle } from "../../../catalog/talosVersions";
 import { settings, settingsInput } from "../../support/settings";
 
 const expired = { talosVersion: "v1.13.9", kubernetesVersion: defaultVersions.kubernetes };

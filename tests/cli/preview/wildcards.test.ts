@@ -1,6 +1,6 @@
 import { readEvents } from "../../../cli/deploy/preview/events";
 import { previewReport } from "../../../cli/deploy/preview/report";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { exampleInput } from "../../support/examples";
 import type { Sections } from "../../support/featureExamples";
 import { merged } from "../../support/settings";

@@ -7,7 +7,7 @@ import { surveyShares } from "../../../cli/commands/restore/shares";
 import { markedTag } from "../../../components/backup/claims/podScripts";
 import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import { checkContainerName, emptyShareCode } from "../../../config/model/apps/shareChecks";
-import { placeOf } from "../../../config/model/apps/shares";
+import { placeOf } from "../../../config/model/storage/shares";
 import { savedClaimName, sharedClaimName } from "../../../config/model/storage/sharedVolume";
 import { skipTag } from "../../../config/model/storage/skipPatterns";
 import type { Settings } from "../../../config/sections/settings";

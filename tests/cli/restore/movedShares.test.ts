@@ -8,7 +8,7 @@ import type { RestoreRun } from "../../../cli/commands/restore/context";
 import { askAboutExport } from "../../../cli/commands/restore/lostExport";
 import { surveyShares } from "../../../cli/commands/restore/shares";
 import { appsIn } from "../../../config/model/apps/resolved";
-import { inheritedBackupsOf } from "../../../config/model/apps/shares";
+import { inheritedBackupsOf } from "../../../config/model/storage/sharedDirectories";
 import { savedExportsOf } from "../../../config/model/backups/shareBackups";
 import { parseState } from "../../../config/base/pulumi/state";
 import type { Settings } from "../../../config/sections/settings";

@@ -9,7 +9,7 @@ import { clientCredentials } from "../../../components/backup/credentials";
 import { backupMark, databaseLabel } from "../../../config/model/cluster/claimBackups";
 import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
 import type { Settings } from "../../../config/sections/settings";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { features } from "../../../features";
 import { type ArchiveFiles, baseFiles, segmentFile } from "../../support/barmanArchive";
 import { exampleInput } from "../../support/examples";

@@ -4,7 +4,7 @@ import { exitCodeOfReport, hasFailedDeployment } from "../../../cli/health/statu
 import { statusScreen } from "../../../cli/health/status/screen";
 import type { JsonObject } from "../../../config/base/json";
 import type { Settings } from "../../../config/sections/settings";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { features } from "../../../features";
 import { exampleInput } from "../../support/examples";
 import { prodNodes, settings } from "../../support/settings";

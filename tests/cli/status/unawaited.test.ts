@@ -20,7 +20,7 @@ import { ownerLabel } from "../../../config/model/backups/buckets";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
 import type { Settings } from "../../../config/sections/settings";
 import { parseStackFile } from "../../../config/file/stackText";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { features } from "../../../features";
 import { entries, nodes, safe, sharedStorage } from "../../support/readyMade";
 import { renderStack } from "../../support/renderStack";

@@ -1,4 +1,4 @@
-import { newestTalos, previousTalos } from "../../../config/base/versions";
+import { newestTalos, previousTalos } from "../../../catalog/talosVersions";
 import { prodNodes } from "../../support/settings";
 import { closeFakeNodes, controlPlane, FakeNodes, worker } from "../maintenance/fakeNodes";
 

@@ -1,5 +1,5 @@
 import type { BootState } from "../../../components/gate/bootState";
-import { newestTalos } from "../../../config/base/versions";
+import { newestTalos } from "../../../catalog/talosVersions";
 import { nothingWaits } from "../../support/runHybrid";
 import { prodNodes } from "../../support/settings";
 import { closeFakeNodes, controlPlane, FakeNodes, worker } from "../maintenance/fakeNodes";

@@ -8,7 +8,7 @@ import {
 import { inventoryOf } from "../../../config/model/backups/inventory";
 import { type Json, type JsonObject, objectAt, textAt } from "../../../config/base/json";
 import type { Settings } from "../../../config/sections/settings";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { features } from "../../../features";
 import { packViolations } from "../../features/packViolations";
 import { CiliumPolicies } from "../../support/ciliumPolicies";

@@ -1,7 +1,7 @@
 import { type ClusterSettings, HybridCluster, setMocks, TalosNode } from "../../../api";
 import { lanRules } from "../../../components/talos/lanRules";
 import { allSecretKeys } from "../../../config/base/secrets/coreSecrets";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { features } from "../../../features";
 import { exampleInput } from "../../support/examples";
 

@@ -1,7 +1,7 @@
 import { nodeDocuments } from "../../../components/talos/machineDocuments";
 import { withDeployedTimeSource } from "../../../components/talos/time";
 import { type Json, valueAt } from "../../../config/base/json";
-import { newestTalos, previousTalos } from "../../../config/base/versions";
+import { newestTalos, previousTalos } from "../../../catalog/talosVersions";
 import { clusterMtu } from "../../../config/model/network/mtuChain";
 import type { Site } from "../../../config/sections/settings";
 import { settings } from "../../support/settings";

@@ -14,7 +14,7 @@ import {
 import { installedPods } from "../../../config/model/cluster/memory";
 import type { Settings } from "../../../config/sections/settings";
 import { requiredSecrets } from "../../../config/model/cluster/neededSecrets";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { features } from "../../../features";
 import { packViolations } from "../../features/packViolations";
 import { exampleInput } from "../../support/examples";

@@ -1,7 +1,7 @@
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { newestTalos, previousTalos } from "../../../config/base/versions";
+import { newestTalos, previousTalos } from "../../../catalog/talosVersions";
 import { isExemptible } from "../../../config/problems/finding";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { settingsInput } from "../../support/settings";
 
 const files = (...entries: readonly object[]) => ({

@@ -1,6 +1,6 @@
 import { parse } from "yaml";
 import { ConfigError } from "../../../config/problems/configError";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { features } from "../../../features";
 import { exampleInput } from "../../support/examples";
 

@@ -2,7 +2,7 @@ import { devicePluginValues } from "../../../components/inference/gpuChartValues
 import { machinePatch } from "../../../components/talos/machine";
 import { hasGpu } from "../../../config/model/nodes/labels";
 import { offeredExemption } from "../../../config/problems/exemption";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { rulesConfiguration } from "../../../policies/engine/stackConfiguration";
 import { nodesWithCards } from "../../support/cards";
 import { settings, settingsInput } from "../../support/settings";

@@ -1,9 +1,9 @@
 import { recordLines } from "../../../cli/deploy/preview/records";
 import { dnsTokenProblems } from "../../../config/checks/dns/provider";
-import { listenerHostnames } from "../../../config/model/apps/apps";
+import { listenerHostnames } from "../../../config/model/network/gatewayListeners";
 import { installedParts } from "../../../config/model/cluster/installedParts";
 import { neededCoreSecrets } from "../../../config/model/cluster/neededSecrets";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { homeNode, prodNodes, settings, settingsInput, vpsNode } from "../../support/settings";
 
 const cloudflare = { name: "cloudflare" as const, zones: ["example.net"] };

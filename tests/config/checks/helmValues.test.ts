@@ -1,6 +1,6 @@
 import { charts } from "../../../catalog";
 import { memoryOnOneVps } from "../../../config/model/cluster/memory";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { settings, settingsInput } from "../../support/settings";
 
 const problemsOf = (values: Record<string, unknown>): readonly string[] =>

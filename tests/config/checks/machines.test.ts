@@ -7,7 +7,7 @@ import { failureImpactSummary } from "../../../config/model/cluster/failureImpac
 import { clusterMtu } from "../../../config/model/network/mtuChain";
 import type { Settings } from "../../../config/sections/settings";
 import { neededCoreSecrets } from "../../../config/model/cluster/neededSecrets";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { features } from "../../../features";
 import { exampleInput } from "../../support/examples";
 import { machineNode } from "../../support/hardware";

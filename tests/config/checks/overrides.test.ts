@@ -6,7 +6,7 @@ import { talosPage, withOwnedFieldTable } from "../../../cli/schema/ownedFieldTa
 import { root } from "../../../config/base/root";
 import { ownedFields, patchedFields } from "../../../config/model/nodes/ownedFields";
 import type { Settings } from "../../../config/sections/settings";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { features } from "../../../features";
 import { exampleInput } from "../../support/examples";
 import { settings, settingsInput } from "../../support/settings";

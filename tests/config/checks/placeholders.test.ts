@@ -1,7 +1,7 @@
 import { judgeFindings } from "../../../config/checks/common/judgeFindings";
 import { placeholderProblems } from "../../../config/checks/input/placeholders";
-import { settingsSchema } from "../../../config/sections/settings";
-import { validate } from "../../../config/validate";
+import { settingsSchema } from "../../../config/sections/stackSchema";
+import { validate } from "../../../platform/settings/validate";
 import { features } from "../../../features";
 import { merged, settingsInput } from "../../support/settings";
 

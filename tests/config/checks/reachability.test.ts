@@ -1,5 +1,5 @@
 import { parseStackFile } from "../../../config/file/stackText";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { features } from "../../../features";
 import { completeNames, completeText, exampleInput } from "../../support/examples";
 import type { Sections } from "../../support/featureExamples";

@@ -6,7 +6,7 @@ import { completeAppsOf } from "../../../config/checks/common/appEntries";
 import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
 import { dataWarnings, volumeProblems } from "../../../config/deployed/apps/changes";
 import type { Settings } from "../../../config/sections/settings";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { features } from "../../../features";
 import { exampleInput } from "../../support/examples";
 import { recordStack } from "../../support/featureExamples";

@@ -1,12 +1,7 @@
 import { versions } from "../../../config/checks/nodes/versions";
 import { isExactVersion } from "../../../catalog/chartVersion";
-import {
-  isOlder,
-  minorDistance,
-  minorOf,
-  versionIn,
-  versionObstacle,
-} from "../../../config/base/versions";
+import { isOlder, minorDistance, minorOf, versionIn } from "../../../config/base/versions";
+import { versionObstacle } from "../../../catalog/talosVersions";
 import { settings } from "../../support/settings";
 
 it.each([

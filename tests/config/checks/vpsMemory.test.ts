@@ -1,5 +1,5 @@
 import { memoryOnOneVps } from "../../../config/model/cluster/memory";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { prodNodes, settings, settingsInput, vpsNode } from "../../support/settings";
 
 jest.mock("../../../config/model/cluster/memory", () => ({

@@ -2,7 +2,7 @@ import { dnsBackupSpec } from "../../../components/dns/backupJob";
 import { backupWarnings } from "../../../config/deployed/changes/backupChanges";
 import type { Json, JsonObject } from "../../../config/base/json";
 import type { Settings } from "../../../config/sections/settings";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { features } from "../../../features";
 import { everything } from "../../support/programGraph";
 import { settingsInput } from "../../support/settings";

@@ -11,7 +11,7 @@ import type { AppSettings } from "../../../config/sections/app";
 import type { JsonObject } from "../../../config/base/json";
 import { containersOf } from "../../../config/model/apps/containers";
 import { exportedResources } from "../../../config/base/pulumi/stackState";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { features } from "../../../features";
 import { isPinned } from "../../../policies/read/images";
 import { recordStack } from "../../support/featureExamples";

@@ -4,7 +4,7 @@ import { pendingUpgrade } from "../../../components/guards/changeGuard";
 import { serverWarnings, vmWarnings } from "../../../components/machines/machineStatus";
 import { checkConnection } from "../../../components/machines/movedVms";
 import { vaultValues } from "../../../components/vault/values";
-import { changeRules, type RefusedKey, refusalOf } from "../../../config/sections/changeRules";
+import { refusalOf, type RefusedKey } from "../../../config/sections/changeRules";
 import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
 import { deployedStackOf } from "../../../config/deployed/changes/deployedSettings";
 import {
@@ -31,6 +31,7 @@ import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
 import { recordedReleases, recordedText } from "../../support/recordedState";
 import { factsOf } from "../../support/runFacts";
+import { stackSchemaOf } from "../../../config/sections/stackSchema";
 
 type Edits = Readonly<Record<string, unknown>>;
 
@@ -116,6 +117,7 @@ const examples: Readonly<
 };
 
 it("has an example for every refusal but those of applications and existing machines, which have their own tests", () => {
+  const { changeRules } = stackSchemaOf();
   const refused = Object.keys(changeRules).filter((key) => changeRules[key]?.refusal);
   expect(refused.filter((key) => !(key in examples) && !key.includes(".machine"))).toEqual([
     "apps[].site",

@@ -1,7 +1,7 @@
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { newestTalos, previousTalos } from "../../../config/base/versions";
+import { newestTalos, previousTalos } from "../../../catalog/talosVersions";
 import { withDeployedVersions } from "../../../config/deployed/state/versions";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { settingsInput } from "../../support/settings";
 
 const deployed = { talosVersion: "v1.13.9", kubernetesVersion: "v1.36.3" };

@@ -2,7 +2,7 @@ import { parse } from "yaml";
 import { completeAppsOf } from "../../../config/checks/common/appEntries";
 import { keptClaimProblems } from "../../../config/deployed/apps/keptClaims";
 import { allowanceQuota, allowancesIn } from "../../../config/model/storage/allowanceQuota";
-import { allowancesOf } from "../../../config/model/cluster/clusterAllowances";
+import { allowancesOf } from "../../../config/model/apps/allowances";
 import {
   type Allowance,
   allowanceLines,
@@ -11,7 +11,7 @@ import {
   missingRooms,
 } from "../../../config/model/storage/allowances";
 import type { Settings } from "../../../config/sections/settings";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { features } from "../../../features";
 import { exampleInput } from "../../support/examples";
 

@@ -4,7 +4,7 @@ import { bucketPaths } from "../../../config/sections/backup";
 import { placeholderProblems } from "../../../config/checks/input/placeholders";
 import { requiredSecrets } from "../../../config/model/cluster/neededSecrets";
 import type { Settings } from "../../../config/sections/settings";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { features } from "../../../features";
 import { packViolations } from "../../features/packViolations";
 import { certificateAuthority } from "../../support/controlPlanes";

@@ -13,7 +13,7 @@ import { loadConfig } from "../../../config/load";
 import type { Settings } from "../../../config/sections/settings";
 import { secretKeys } from "../../../config/base/secrets/coreSecrets";
 import { parseSettings } from "../../../config/stackSettings";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { features } from "../../../features";
 import { dummyStackFile, secretsInClear } from "../../../simulation/engine/dummyStack";
 import { ledger, madeUpFeatures, wiki } from "../../support/madeUpFeatures";

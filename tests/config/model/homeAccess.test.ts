@@ -1,6 +1,7 @@
 import { containers } from "../../../catalog/containers";
-import { homeCertificateNames, neededAtHome } from "../../../config/model/network/homeAccess";
-import { validate } from "../../../config/validate";
+import { homeCertificateNames } from "../../../config/model/network/homeAccess";
+import { neededAtHome } from "../../../platform/homeAccess/model";
+import { validate } from "../../../platform/settings/validate";
 import { exampleInput } from "../../support/examples";
 import { merged } from "../../support/settings";
 

@@ -2,11 +2,11 @@ import { charts, type InstalledChart } from "../../../catalog";
 import { size, vpsWorkload } from "../../../catalog/chart";
 import { nodeDocuments } from "../../../components/talos/machineDocuments";
 import type { Plan, PlannedPods } from "../../../config/model/features/plan";
-import { listenerHostnames } from "../../../config/model/apps/apps";
+import { listenerHostnames } from "../../../config/model/network/gatewayListeners";
 import { memoryOnOneVps } from "../../../config/model/cluster/memory";
 import { clusterMtu } from "../../../config/model/network/mtuChain";
 import { namespaceHandovers } from "../../../config/deployed/changes/namespaceHandovers";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { featureWith, problemsWith, settingsWith } from "../../support/plannedFeatures";
 import { homeNode, prodNodes, settings, settingsInput } from "../../support/settings";
 

@@ -1,11 +1,10 @@
 import { homeSiteOf } from "../../../config/sections/absentKeys";
-import { checks } from "../../../config/checks";
 import { failureImpactSummary } from "../../../config/model/cluster/failureImpact";
 import { memoryOnOneVps } from "../../../config/model/cluster/memory";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import type { Settings } from "../../../config/sections/settings";
 import { neededCoreSecrets } from "../../../config/model/cluster/neededSecrets";
-import { validate } from "../../../config/validate";
+import { checks, validate } from "../../../platform/settings/validate";
 import { exampleInput } from "../../support/examples";
 import { merged } from "../../support/settings";
 

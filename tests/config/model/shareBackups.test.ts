@@ -2,12 +2,12 @@ import { backupLines, firstUploadLines } from "../../../cli/deploy/preview/backu
 import type { PreviewEvents } from "../../../cli/deploy/preview/events";
 import { objectsAt, textAt } from "../../../config/base/json";
 import { restoreVariable } from "../../../config/base/pulumi/restoreRun";
-import { placeOf } from "../../../config/model/apps/shares";
+import { placeOf } from "../../../config/model/storage/shares";
 import { savedExportsOf } from "../../../config/model/backups/shareBackups";
 import { savedClaimName } from "../../../config/model/storage/sharedVolume";
 import { isSkippedBy, skipAnnotation } from "../../../config/model/storage/skipPatterns";
 import type { Settings } from "../../../config/sections/settings";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { features } from "../../../features";
 import { packViolations } from "../../features/packViolations";
 import { exampleInput } from "../../support/examples";

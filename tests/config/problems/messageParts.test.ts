@@ -4,7 +4,7 @@ import { noteDecrypted, withoutDecrypted } from "../../../config/problems/decryp
 import { withReferences } from "../../../config/problems/references";
 import { formatValue } from "../../../config/problems/problem";
 import { parseStackFile } from "../../../config/file/stackText";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { withoutSecrets } from "../../../policies/engine/secretValues";
 import { exampleInput } from "../../support/examples";
 

@@ -1,10 +1,10 @@
 import { z } from "zod";
 import { cleanForm } from "../../../config/sections/values/cleanForm";
 import { editorSchemas } from "../../../config/sections/editorSchema";
-import { settingsSchema } from "../../../config/sections/settings";
+import { settingsSchema } from "../../../config/sections/stackSchema";
 import { schemaProblems } from "../../../config/checks/input/schemaProblems";
-import { leafPaths } from "../../../config/file/changedValues";
-import { validate } from "../../../config/validate";
+import { leafPaths } from "../../../config/file/configKeys";
+import { platformWith, validate } from "../../../platform/settings/validate";
 import { everything } from "../../support/programGraph";
 import { merged, settingsInput } from "../../support/settings";
 import { otherForms, withApp } from "../otherForms";
@@ -90,7 +90,7 @@ it("every message names what is expected, for every key with a value of each wro
   const texts = [...kinds.values()].flatMap((path) =>
     [null, [[]], "?"].flatMap((value) => {
       const section = { [path[0] ?? ""]: input[path[0] as keyof typeof input] };
-      return schemaProblems(replaced(section, path, value)).map(
+      return schemaProblems(replaced(section, path, value), platformWith()).map(
         ({ message, fix }) => `${message}. ${fix}`,
       );
     }),

@@ -1,7 +1,7 @@
 import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
 import { neededCoreSecrets } from "../../../config/model/cluster/neededSecrets";
 import { smtpOf } from "../../../config/sections/smtp";
-import { validate } from "../../../config/validate";
+import { validate } from "../../../platform/settings/validate";
 import { packViolations } from "../../features/packViolations";
 import { exampleInput } from "../../support/examples";
 import { recordStack } from "../../support/featureExamples";

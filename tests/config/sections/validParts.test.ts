@@ -2,8 +2,8 @@ import fc from "../../support/properties";
 import { cleanForm } from "../../../config/sections/values/cleanForm";
 import { nearest } from "../../../config/base/nearest";
 import { validParts } from "../../../config/sections/values/validParts";
-import { settingsSchema } from "../../../config/sections/settings";
-import { validate } from "../../../config/validate";
+import { settingsSchema } from "../../../config/sections/stackSchema";
+import { validate } from "../../../platform/settings/validate";
 import { settings, settingsInput } from "../../support/settings";
 
 describe("validParts", () => {

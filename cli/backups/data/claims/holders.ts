@@ -1,5 +1,5 @@
 import { searchSettings } from "../../../../components/backup/claims/search";
-import { exportsOf } from "../../../../config/model/apps/shares";
+import { exportsOf } from "../../../../config/model/storage/shares";
 import { savedDirectoriesOf } from "../../../../config/model/backups/shareBackups";
 import { reportsOf, reportsPath } from "../../../../config/model/backups/reports";
 import { sharedStorageClass } from "../../../../config/sections/sharedStorage";

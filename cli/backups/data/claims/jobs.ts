@@ -1,8 +1,7 @@
 import { nightlyCommand } from "../../../../components/backup/claims/nightlyScript";
 import { claimClientName } from "../../../../components/backup/claims/pods";
 import { FixableError } from "../../../../config/base/fixableError";
-import { claimsJobName } from "../../../../config/model/cluster/claimBackups";
-import { backupNamespace } from "../../../../config/model/backups/server";
+import { backupNamespace, claimsJobName } from "../../../../config/model/backups/volumeServers";
 import { type Json, type JsonObject, mergeJson, objectAt } from "../../../../config/base/json";
 import type {
   CronJob,

@@ -2,7 +2,7 @@ import { ApiError } from "../../../../components/kubernetes/connection";
 import { shellWord } from "../../../../config/base/shell";
 import { claimOfCopy } from "../../../../config/deployed/apps/copyMark";
 import { appsIn } from "../../../../config/model/apps/resolved";
-import { sharedDirectoriesOf } from "../../../../config/model/apps/shares";
+import { sharedDirectoriesOf } from "../../../../config/model/storage/sharedDirectories";
 import { isInShareBackup } from "../../../../config/model/backups/shareBackups";
 import { messageOf } from "../../../../config/base/messageOf";
 import { volumeName } from "../../../../config/model/apps/names";

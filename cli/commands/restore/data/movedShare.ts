@@ -1,5 +1,5 @@
 import { FixableError } from "../../../../config/base/fixableError";
-import { placeOf } from "../../../../config/model/apps/shares";
+import { placeOf } from "../../../../config/model/storage/shares";
 import { savedDirectoryMark } from "../../../../config/model/cluster/claimBackups";
 import type { JsonObject } from "../../../../config/base/json";
 import { sharedStorageClass } from "../../../../config/sections/sharedStorage";

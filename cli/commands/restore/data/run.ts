@@ -1,6 +1,6 @@
 import { FixableError } from "../../../../config/base/fixableError";
 import { messageOf } from "../../../../config/base/messageOf";
-import { exportsOf } from "../../../../config/model/apps/shares";
+import { exportsOf } from "../../../../config/model/storage/shares";
 import { forEachHolder, type Task } from "../../../backups/data/each";
 import type { Log } from "../../../backups/data/holder";
 import { platform } from "../../../backups/data/platform";

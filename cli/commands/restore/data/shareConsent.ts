@@ -1,5 +1,5 @@
 import { shareCheckLabel } from "../../../../config/model/apps/shareChecks";
-import { exportsOf, placeOf } from "../../../../config/model/apps/shares";
+import { exportsOf, placeOf } from "../../../../config/model/storage/shares";
 import { savedClaimName } from "../../../../config/model/storage/sharedVolume";
 import type { DataContext } from "../../../backups/loss/loss";
 import type { Recovery } from "../../../backups/loss/record";

@@ -6,7 +6,7 @@ import { hasSite } from "../../../../config/model/nodes/topology";
 import { isEmpty, type StateResource } from "../../../../config/base/pulumi/state";
 import { resourceType } from "../../../../config/base/pulumi/resourceTypes";
 import type { Settings } from "../../../../config/sections/settings";
-import { fullKey } from "../../../../config/file/stackKeys";
+import { fullKey } from "../../../../config/file/configKeys";
 import { deployedOwnerId } from "../../../../config/deployed/state/dnsOwner";
 import { databasesOf } from "../../../../features/postgres/databases";
 import { saltOfStackFile } from "../../../stack/passphrase";

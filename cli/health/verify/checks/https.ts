@@ -11,7 +11,8 @@ import {
   gatewayNamespace,
   terminatesTls,
 } from "../../../../config/model/network/gatewayListeners";
-import { homeAccessOf, homeNamespace } from "../../../../config/model/network/homeAccess";
+import { homeNamespace } from "../../../../config/model/network/homeAccess";
+import { homeAccessOf } from "../../../../platform/homeAccess/model";
 import { topologyOf } from "../../../../config/model/nodes/topology";
 import { printable } from "../../../base/terminal/printable";
 import { namespaceOf } from "../../../stack/cluster/objects";

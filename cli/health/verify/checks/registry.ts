@@ -1,6 +1,6 @@
 import { registryCaches } from "../../../../catalog/registry";
 import { isStopped } from "../../../../config/model/apps/stopped";
-import { registryOf } from "../../../../config/model/apps/readyMade";
+import { registryOf } from "../../../../config/model/nodes/mirrors";
 import { ok } from "../../checks/check";
 import type { ClusterCheck } from "../check";
 import { failed, noSocketPrograms } from "../diagnosis";

@@ -4,7 +4,8 @@ import { findNamed, isDeleted, nameOf, namespaceOf } from "../../../../cli/stack
 import { diskOfHandle } from "../../../../cli/stack/vendors/attachedDisks";
 import { isReady } from "../../../../components/kubernetes/readiness";
 import { textAt } from "../../../../config/base/json";
-import { backupNamespace, serverName } from "../../../../config/model/backups/server";
+import { serverName } from "../../../../config/model/backups/server";
+import { backupNamespace } from "../../../../config/model/backups/volumeServers";
 import { databaseNameOf } from "../../../../features/postgres/databases";
 import type { ApiObject } from "../../../../lab/kubernetes/apiObject";
 import { isRealPod } from "../../../../lab/nodes/realPods";

@@ -1,6 +1,6 @@
 import { homeAppMemory } from "../../../../config/checks/sizing/homeMemory";
-import { listenerHostnames } from "../../../../config/model/apps/apps";
-import { validate } from "../../../../config/validate";
+import { listenerHostnames } from "../../../../config/model/network/gatewayListeners";
+import { validate } from "../../../../platform/settings/validate";
 import { settings, settingsInput } from "../../../support/settings";
 
 const blog = {

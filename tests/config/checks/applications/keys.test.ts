@@ -1,4 +1,4 @@
-import { validate } from "../../../../config/validate";
+import { validate } from "../../../../platform/settings/validate";
 import { prodNodes, settingsInput } from "../../../support/settings";
 
 const app = { name: "a", image: "a:1", site: "home", user: 1_000 };

@@ -1,6 +1,6 @@
 import { joinProblems } from "../../../../config/joinProblems";
 import { attachmentsLabel } from "../../../../config/model/storage/volumeAttachments";
-import { validate } from "../../../../config/validate";
+import { validate } from "../../../../platform/settings/validate";
 import { homeNode, settingsInput } from "../../../support/settings";
 import { nodes } from "../../fixture";
 import { withApp } from "../../otherForms";

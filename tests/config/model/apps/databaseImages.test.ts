@@ -8,7 +8,7 @@ import { filesName } from "../../../../config/model/apps/names";
 import { offeredExemption } from "../../../../config/problems/exemption";
 import { isExemptible } from "../../../../config/problems/finding";
 import type { Problem } from "../../../../config/problems/problem";
-import { validate } from "../../../../config/validate";
+import { validate } from "../../../../platform/settings/validate";
 import { settings, settingsInput } from "../../../support/settings";
 
 const backup = { bucket: "backups", endpoint: "https://s3.example.net" };

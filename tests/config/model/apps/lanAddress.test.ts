@@ -9,7 +9,7 @@ import { mainContainerOf } from "../../../../config/model/apps/containers";
 import { storedSecretKeys } from "../../../../config/model/apps/storedSecrets";
 import { variablesOf } from "../../../../config/model/apps/variables";
 import { factsOf } from "../../../../config/model/apps/readyMadeSettings";
-import { validate } from "../../../../config/validate";
+import { validate } from "../../../../platform/settings/validate";
 import { valueAt } from "../../../../config/base/values";
 import { features } from "../../../../features";
 import { stackFileYaml } from "../../../../simulation/engine/dummyStack";

@@ -9,7 +9,7 @@ import { text } from "node:stream/consumers";
 import type { AppSettings } from "../../../../config/sections/app";
 import { helpersOf } from "../../../../config/model/apps/containers";
 import { completeAppIn } from "../../../../config/model/apps/apps";
-import { validate } from "../../../../config/validate";
+import { validate } from "../../../../platform/settings/validate";
 import { features } from "../../../../features";
 import { settingsInput } from "../../../support/settings";
 

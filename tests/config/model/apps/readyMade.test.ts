@@ -7,7 +7,7 @@ import { completeAppIn } from "../../../../config/model/apps/apps";
 import { storedSecretKeys } from "../../../../config/model/apps/storedSecrets";
 import { loginModeOf } from "../../../../config/model/apps/readyMadeSettings";
 import { root } from "../../../../config/base/root";
-import { validate } from "../../../../config/validate";
+import { validate } from "../../../../platform/settings/validate";
 import { valueAt } from "../../../../config/base/values";
 import { features } from "../../../../features";
 import { packViolations } from "../../../features/packViolations";

@@ -5,7 +5,7 @@ import { appKeysOf } from "../../../../config/model/apps/featureKeys";
 import { appsIn } from "../../../../config/model/apps/resolved";
 import { type App, frontPort } from "../../../../config/model/apps/apps";
 import { scalesToZero } from "../../../../config/model/apps/scaleToZero";
-import { validate } from "../../../../config/validate";
+import { validate } from "../../../../platform/settings/validate";
 import { features } from "../../../../features";
 import { exampleInput } from "../../../support/examples";
 

@@ -7,7 +7,7 @@ import { imageVersion, versionOf } from "../../../../config/model/images/version
 import { containersOf } from "../../../../config/model/apps/containers";
 import { root } from "../../../../config/base/root";
 import { parseSettings } from "../../../../config/stackSettings";
-import { validate } from "../../../../config/validate";
+import { validate } from "../../../../platform/settings/validate";
 import { tagOf } from "../../../../config/base/versions";
 import { features } from "../../../../features";
 import { exampleText } from "../../../support/examples";

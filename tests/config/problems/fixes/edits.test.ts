@@ -1,5 +1,5 @@
 import { parseStackFile } from "../../../../config/file/stackText";
-import { leafPaths } from "../../../../config/file/changedValues";
+import { leafPaths } from "../../../../config/file/configKeys";
 import { valueAtPath } from "../../../../config/base/values";
 import { edited, isExact } from "./edits";
 import { faultyFiles, printedProblems, stackText } from "./faultyFiles";

@@ -1,6 +1,6 @@
 import type { Problem } from "../../../../config/problems/problem";
 import { serverTypes } from "../../../../config/sections/values/serverTypes";
-import { validate } from "../../../../config/validate";
+import { validate } from "../../../../platform/settings/validate";
 import { exampleInput } from "../../../support/examples";
 import { settingsInput } from "../../../support/settings";
 import { node } from "../../fixture";

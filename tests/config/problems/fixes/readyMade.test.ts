@@ -1,7 +1,7 @@
 import { parse } from "yaml";
 import { readyMadeEntries } from "../../../../catalog/apps/entries";
 import { parsePath, type Problem } from "../../../../config/problems/problem";
-import { validate } from "../../../../config/validate";
+import { validate } from "../../../../platform/settings/validate";
 import { valueAtPath } from "../../../../config/base/values";
 import { features } from "../../../../features";
 import { exampleInput, exampleNames } from "../../../support/examples";

@@ -1,14 +1,19 @@
+import type { AnyShare } from "../../sections/sharedStorage";
 import { posix } from "node:path";
 import { uniqueBy } from "../../base/uniqueBy";
-import type { AnyShare } from "../../sections/sharedStorage";
-import { sharedClaimName } from "../storage/sharedVolume";
-import type { App } from "./app";
-import { isOnMachine, type MachineShare, shareName } from "../storage/machineShares";
-import { type Exports, named, sharedDirectoriesOf } from "../storage/sharedDirectories";
+import { sharedClaimName } from "./sharedVolume";
+import { isOnMachine, type MachineShare, shareName } from "./machineShares";
 
-/* The shares of a stack, and what is backed up of them. */
+/* The shares of a stack. */
 
-export { type Exports, sharedDirectoriesOf };
+export interface Exports {
+  readonly sharedStorage?: AnyShare | undefined;
+  readonly shares?: Readonly<Record<string, AnyShare>> | undefined;
+}
+
+/** The checks also pass the invalid entries of `hybrid:shares`, which are undefined. */
+export const named = (name: string, share: AnyShare | undefined): AnyShare | undefined =>
+  share?.node === undefined ? share : { ...share, name };
 
 export const distinctExports = <One extends AnyShare>(all: readonly One[]): readonly One[] =>
   uniqueBy(all, sharedClaimName);
@@ -34,19 +39,3 @@ export const directoryIn = (share: AnyShare, directory: string): AnyShare =>
   isOnMachine(share)
     ? { ...share, directory: posix.join(directory, ".") }
     : { ...share, path: posix.join(share.path ?? "", directory) };
-
-type Sharer = Pick<App, "shared" | "replacedVolumes" | "skipBackup">;
-
-/** The directories that have the backup of the volume that they replace, each as an export of its own. */
-export const inheritedBackupsOf = (
-  app: Sharer,
-  exports: Exports,
-): readonly (AnyShare & { readonly mountPath: string })[] =>
-  sharedDirectoriesOf(app, exports).flatMap(({ mountPath, storage, directory }) =>
-    storage &&
-    !storage.backup &&
-    app.replacedVolumes?.includes(mountPath) &&
-    !app.skipBackup?.includes(mountPath)
-      ? { mountPath, ...(directory === "." ? storage : directoryIn(storage, directory)) }
-      : [],
-  );

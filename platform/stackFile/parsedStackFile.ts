@@ -1,0 +1,8 @@
+import type { Features } from "../../config/model/features/feature";
+import type { StackDocument } from "../../config/file/parsedStackFile";
+
+/** A stack file, as it was read with a list of features. */
+export interface ParsedStackFile extends StackDocument {
+  /** The features whose sections and secrets the file can have. */
+  readonly features?: Features | undefined;
+}

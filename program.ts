@@ -1,0 +1,57 @@
+// @lazyImports
+import { features } from "./features";
+import { type StackOutputs, stackOutputs } from "./components/stack/outputs";
+import type { Features } from "./config/model/features/feature";
+import { orRefuse } from "./config/problems/refusal";
+import { loadStack } from "./components/stack/load";
+import { HybridCluster } from "./components/hybridCluster";
+import { gatewayApiChart } from "./config/base/kubernetes/gatewayApiChart";
+import { createFoundation, createServices } from "./components/stack/services";
+import { GaleraDns } from "./components/galeraDns";
+import { ProviderDns } from "./components/services/providerDns";
+import { sharedGateway } from "./components/platform/sharedGateway";
+import { Vault } from "./components/vault";
+import { EtcdSnapshots } from "./components/services/etcdSnapshots";
+import { GpuInference } from "./components/gpuInference";
+import { createApplications } from "./components/stack/applications";
+
+/** The whole program: creates everything that the stack file describes, and the resources of `custom/index.ts`. */
+export const hybridStack = (): StackOutputs => createProgram(features);
+
+/** The same with another list of features. An error refuses the run, also if the caller catches it. */
+export const createProgram = (list: Features): StackOutputs => orRefuse(() => compose(list));
+
+function compose(list: Features): StackOutputs {
+  const loaded = loadStack(list);
+  const { settings, upgrade } = loaded;
+  const { name } = settings.cluster;
+
+  // HybridCluster creates a TalosNode for each entry of `settings.nodes`.
+  const cluster = new HybridCluster(
+    name,
+    { settings, gatewayApiChart: gatewayApiChart(), hasGateway: false, upgrade },
+    { providers: Object.values(loaded.providers) },
+  );
+  const stack = { ...loaded, cluster };
+  const foundation = createFoundation(stack);
+  const dependsOn = foundation.prerequisites;
+
+  // The certificates of the Gateway need the DNS.
+  const hasZones = settings.dns.zones.length > 0;
+  const dns = hasZones ? new GaleraDns(`${name}-dns`, { cluster, dependsOn }) : undefined;
+  const providerDns = settings.dns.provider && new ProviderDns(`${name}-dns-provider`, { cluster });
+  const nameServers = [dns, providerDns].filter((component) => component !== undefined);
+  sharedGateway(`${name}-network`, { cluster, dependsOn: nameServers });
+
+  const vault = new Vault(`${name}-vault`, { cluster });
+  const etcdSnapshots = new EtcdSnapshots(`${name}-etcd`, { cluster });
+  const services = createServices(stack, foundation, { dns, vault });
+
+  const { loginSecret } = services;
+  const inference = settings.inference.hostname
+    ? new GpuInference(`${name}-inference`, { cluster, vault, loginSecret, dependsOn })
+    : undefined;
+
+  const applications = createApplications(stack, foundation, services);
+  return stackOutputs(stack, { dns, etcdSnapshots, services, inference, applications });
+}

@@ -1,0 +1,11 @@
+import type { App } from "../../config/model/apps/apps";
+import type { PartialSettings } from "../../config/checks/common/check";
+import { podsOfApps } from "../../config/checks/applications/apps";
+
+/** Memory of all applications of a site. One VPS runs those of both while the other one is down. */
+export function memoryOfApps(settings: PartialSettings, site: App["site"]) {
+  const pods = podsOfApps(settings, site);
+  const total = (kind: "requestsMiB" | "limitsMiB"): number =>
+    pods.reduce((sum, pod) => sum + pod[kind], 0);
+  return { requestsMiB: total("requestsMiB"), limitsMiB: total("limitsMiB") };
+}
