@@ -27,7 +27,7 @@ ACME_TOOLS := $(addprefix $(BIN)/,pebble acme-order)
 STATE_TOOLS := $(BIN)/gofakes3
 RESTIC := .tools/restic/bin/restic
 PACKAGES := node_modules/.ready
-LAB_PACKAGES := drills/node_modules/.ready
+LAB_PACKAGES := tests/drills/node_modules/.ready
 CHART := .tools/charts/gateway-api-crds/Chart.yaml
 
 # Go and npm need a home directory for their caches.
@@ -54,7 +54,7 @@ TEST_LAB_TOOLS := build $(LAB_PACKAGES) $(PULUMI) $(LAB_TOOLS) $(HAND_TOOLS) $(M
 
 .PHONY: setup
 setup: $(TEST_LAB_TOOLS) ## install packages and build every tool (minutes, once)
-	@node start.js drills/harness/setup.ts
+	@node start.js tests/drills/harness/setup.ts
 
 .PHONY: build
 build: $(PACKAGES) $(CHART) ## install what 'pulumi up' needs, except the Pulumi CLI
@@ -89,7 +89,7 @@ $(BIN)/$(1): tools/go/controllers/go.mod tools/go/controllers/go.sum | go
 		awk 'FNR == 1 { print "---" } 1' "$$$$module"/$(3)/*.yaml >$$@
 endef
 
-include $(wildcard drills/*/*/drill.mk features/*/drill.mk)
+include $(wildcard tests/drills/*/*/drill.mk)
 
 .PHONY: drill-tools
 # Each drill that renders the program reads the chart.
@@ -97,29 +97,29 @@ drill-tools: $(CHART) $(if $(filter drill-tools,$(MAKECMDGOALS)),$(call tools,$(
 
 .PHONY: conformance
 conformance: $(PACKAGES) $(if $(call is_one_of,plugins images,$(value NAME)),,$(CLUSTER_TOOLS) $(BIN)/helm) ## compare the official plugins and charts with their models, and look for each image: NAME=<names> CHARTS=<folder>
-	@$(NODE_ON_OWN_PATH) start.js drills/conformance/main.ts --name=$(call argument,NAME) --charts=$(call argument,CHARTS)
+	@$(NODE_ON_OWN_PATH) start.js tests/drills/conformance/main.ts --name=$(call argument,NAME) --charts=$(call argument,CHARTS)
 
 .PHONY: drill
 drill: $(PACKAGES) ## list the drills, or run one: NAME=<name>
-	@node start.js drills/harness/main.ts $(call optional,NAME)
+	@node start.js tests/drills/harness/main.ts $(call optional,NAME)
 
 .PHONY: drills
 drills: $(PACKAGES) ## run the drills of the first tier, the oldest result first, and record them: NAME=<names> TIER=2 MINUTES=<limit> JOBS=<number>
 	@$(if $(value NAME),,tools/scripts/packages.sh clusters)
-	@node start.js drills/harness/runner/main.ts --name=$(call argument,NAME) --minutes=$(call argument,MINUTES) --jobs=$(call argument,JOBS) --tier=$(call argument,TIER)
+	@node start.js tests/drills/harness/runner/main.ts --name=$(call argument,NAME) --minutes=$(call argument,MINUTES) --jobs=$(call argument,JOBS) --tier=$(call argument,TIER)
 
 .PHONY: soak
 soak: setup ## run all drills and tests with more repetitions, for hours: ROUNDS=<number> SEED=<number>
-	@rm -f .tools/soak.tsv && SOAK=1 node start.js drills/harness/runner/main.ts --without-long --record .tools/soak.tsv
-	@node start.js drills/harness/main.ts scale
-	@SOAK=1 jest drills/tests/harness/quick.test.ts drills/tests/clusters
+	@rm -f .tools/soak.tsv && SOAK=1 node start.js tests/drills/harness/runner/main.ts --without-long --record .tools/soak.tsv
+	@node start.js tests/drills/harness/main.ts scale
+	@SOAK=1 jest tests/drills/tests/harness/quick.test.ts tests/drills/tests/clusters
 	@SOAK=1 jest --selectProjects unit policy
 	@SOAK=1 jest tests/engine/fixes.test.ts
-	@node start.js drills/harness/main.ts interrupted-soak
+	@node start.js tests/drills/harness/main.ts interrupted-soak
 
 .PHONY: bench
 bench: build $(PULUMI) $(if $(call is_one_of,lab readme,$(or $(value NAME),readme)),$(LAB_TOOLS)) $(if $(call is_one_of,waiting,$(or $(value NAME),waiting)),$(call tools,cluster kubectl helm talosctl gofakes3 restic)) $(if $(call is_one_of,restore,$(or $(value NAME),restore)),$(call tools,control-plane gofakes3 restic)) ## measure, and write docs/development/benchmarks.md; NAME=<name> only prints one benchmark; ROUNDS=<number>
-	@ROUNDS=$(call argument,ROUNDS,3) node start.js drills/bench/main.ts $(call optional,NAME)
+	@ROUNDS=$(call argument,ROUNDS,3) node start.js tests/drills/bench/main.ts $(call optional,NAME)
 
 .PHONY: schema
 schema: $(PACKAGES) ## write docs/reference/configuration.md, the editors' schema and the table of rules
@@ -173,8 +173,8 @@ $(PACKAGES): package.json package-lock.json | requirements
 	@ln -sfn ../../hybrid node_modules/.bin/hybrid
 	@touch $@
 
-$(LAB_PACKAGES): drills/package.json drills/package-lock.json | $(PACKAGES)
-	@$(STEP) npm-lab "installing packages of the drills" "$(AGAIN)" $(NPM_INSTALL) --prefix drills
+$(LAB_PACKAGES): tests/drills/package.json tests/drills/package-lock.json | $(PACKAGES)
+	@$(STEP) npm-lab "installing packages of the drills" "$(AGAIN)" $(NPM_INSTALL) --prefix tests/drills
 	@touch $@
 
 # cli/base/tools/recipes.ts has the releases and builds of these tools. Each is installed again after a change of its module.

@@ -1,6 +1,6 @@
 // @lazyImports
-import { providePlatform } from "./components/run/platform";
-import { clusterPlatform } from "./platform/clusterPlatform";
+import { providePlatform } from "./components/shared/run/platform";
+import { clusterPlatform } from "./platform/stages/clusterPlatform";
 
 /* What `import … from "hybrid"` gives. The policy pack is `hybrid/policies`: docs/pulumi/custom-code.md. */
 
@@ -8,25 +8,27 @@ import { clusterPlatform } from "./platform/clusterPlatform";
 providePlatform(() => clusterPlatform);
 
 export { hybridStack } from "./program";
-export type { StackOutputs } from "./components/stack/outputs";
-export { App, type AppArgs } from "./components/app";
-export type { HybridClusterInputs } from "./components/cluster/defaults";
-export type { ClusterSecrets } from "./components/cluster/secrets";
-export type { CustomContext } from "./components/stack/custom";
-export { EtcdSnapshots } from "./components/services/etcdSnapshots";
+export type { StackOutputs } from "./platform/stages/outputs";
+export { App, type AppArgs } from "./platform/apps/components/app";
+export type { HybridClusterInputs } from "./components/hybridCluster/arguments";
+export type { ClusterSecrets } from "./components/hybridCluster/secrets";
+export type { CustomContext } from "./platform/stages/custom";
+export { EtcdSnapshots } from "./components/hybridCluster/etcdSnapshots";
 export { GaleraDns } from "./components/galeraDns";
-export { guardChanges } from "./components/guards/changeGuard";
+export { guardChanges } from "./components/hybridCluster/guards/changeGuard";
 export { GpuInference, type InferenceInCluster } from "./components/gpuInference";
-export { homeAccess } from "./components/home/homeAccess";
+export { homeAccess } from "./platform/homeAccess/components/homeAccess";
 export { HybridCluster } from "./components/hybridCluster";
-export type { InCluster } from "./components/services/inCluster";
-export { type MockedResource, type MockedRun, setMocks } from "./components/run/mocks";
-export { PersistentAuth, type PersistentAuthArgs } from "./components/cluster/persistentAuth";
-export { sharedGateway, type SharedGatewayArgs } from "./components/platform/sharedGateway";
-export { ProviderDns } from "./components/services/providerDns";
+export type { InCluster } from "./components/hybridCluster/inCluster";
+export { type MockedResource, type MockedRun, setMocks } from "./components/shared/run/mocks";
+export { PersistentAuth, type PersistentAuthArgs } from "./components/hybridCluster/persistentAuth";
+export {
+  sharedGateway,
+  type SharedGatewayArgs,
+} from "./components/hybridCluster/services/sharedGateway";
+export { ProviderDns } from "./components/galeraDns/providerDns";
 export { TalosNode, type WorkerArgs } from "./components/talosNode";
 export { Vault } from "./components/vault";
-export type { WrittenApp } from "./config/sections/app";
-export { loadConfig, type Secrets } from "./config/load";
-export type { Settings } from "./config/sections/settings";
-export type { ClusterSettings } from "./config/settingsInCode";
+export type { WrittenApp } from "./platform/apps/section";
+export { loadConfig, type Secrets } from "./platform/stackFile/load";
+export type { ClusterSettings, Settings } from "./platform/settings/schema";

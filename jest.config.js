@@ -58,7 +58,7 @@ const layer = (name, testMatch, extra = {}) => ({
 });
 
 /** The tests of a project that are in the folders of features. */
-const ofFeatures = (project) => `<rootDir>/features/*/tests/${project}/*.test.ts`;
+const ofFeatures = (project) => `<rootDir>/platform/features/*/tests/${project}/*.test.ts`;
 
 module.exports = {
   // Tests often wait for daemons, so four workers are needed to use two cores.
@@ -70,7 +70,7 @@ module.exports = {
     // `make test`
     layer("unit", [
       "<rootDir>/tests/{catalog,cli,components,config,features,migrations,sdks,tools}/**/*.test.ts",
-      "<rootDir>/features/*/tests/*.test.ts",
+      "<rootDir>/platform/features/*/tests/*.test.ts",
       "<rootDir>/examples/components/*.test.ts",
     ]),
     layer("policy", ["<rootDir>/tests/policies/**/*.test.ts"]),
@@ -80,12 +80,12 @@ module.exports = {
     }),
     // `make test-lab`
     layer("simulation", ["<rootDir>/tests/simulation/**/*.test.ts"]),
-    layer("lab", ["<rootDir>/{lab,drills}/tests/**/*.test.ts", ofFeatures("lab")], {
-      testPathIgnorePatterns: ["<rootDir>/drills/tests/(clusters|mesh|services)/"],
+    layer("lab", ["<rootDir>/{lab,tests/drills}/tests/**/*.test.ts", ofFeatures("lab")], {
+      testPathIgnorePatterns: ["<rootDir>/tests/drills/tests/(clusters|mesh|services)/"],
     }),
-    layer("mesh", ["<rootDir>/drills/tests/mesh/**/*.test.ts"]),
-    layer("drills", ["<rootDir>/drills/tests/services/**/*.test.ts"]),
+    layer("mesh", ["<rootDir>/tests/drills/tests/mesh/**/*.test.ts"]),
+    layer("drills", ["<rootDir>/tests/drills/tests/services/**/*.test.ts"]),
     // `make test-clusters`
-    layer("clusters", ["<rootDir>/drills/tests/clusters/*.test.ts", ofFeatures("clusters")]),
+    layer("clusters", ["<rootDir>/tests/drills/tests/clusters/*.test.ts", ofFeatures("clusters")]),
   ],
 };

@@ -1,19 +1,19 @@
 // @lazyImports
-import { features } from "./features";
-import { type StackOutputs, stackOutputs } from "./components/stack/outputs";
-import type { Features } from "./config/model/features/feature";
+import { features } from "./platform/features";
+import { type StackOutputs, stackOutputs } from "./platform/stages/outputs";
+import type { Features } from "./platform/plans/feature";
 import { orRefuse } from "./config/problems/refusal";
-import { loadStack } from "./components/stack/load";
+import { loadStack } from "./platform/stages/load";
 import { HybridCluster } from "./components/hybridCluster";
-import { gatewayApiChart } from "./config/base/kubernetes/gatewayApiChart";
-import { createFoundation, createServices } from "./components/stack/services";
+import { gatewayApiChart } from "./config/run/gatewayApiChart";
+import { createFoundation, createServices } from "./platform/stages/services";
 import { GaleraDns } from "./components/galeraDns";
-import { ProviderDns } from "./components/services/providerDns";
-import { sharedGateway } from "./components/platform/sharedGateway";
+import { ProviderDns } from "./components/galeraDns/providerDns";
+import { sharedGateway } from "./components/hybridCluster/services/sharedGateway";
 import { Vault } from "./components/vault";
-import { EtcdSnapshots } from "./components/services/etcdSnapshots";
+import { EtcdSnapshots } from "./components/hybridCluster/etcdSnapshots";
 import { GpuInference } from "./components/gpuInference";
-import { createApplications } from "./components/stack/applications";
+import { createApplications } from "./platform/stages/applications";
 
 /** The whole program: creates everything that the stack file describes, and the resources of `custom/index.ts`. */
 export const hybridStack = (): StackOutputs => createProgram(features);

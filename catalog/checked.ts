@@ -1,6 +1,6 @@
 /** The day on which the advisories of each group of pins were last read: docs/development/versions.md. */
 export const pinsChecked = {
-  /** `catalog/apps/`, the registry, and GitLab's runner and agent. */
+  /** `platform/readyMade/`, the registry, and GitLab's runner and agent. */
   applications: "2026-12-29",
   /** All other images and charts, Talos and Kubernetes. */
   platform: "2026-12-29",

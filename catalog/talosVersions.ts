@@ -1,5 +1,5 @@
 import { defaultVersions } from "./images";
-import { minorDistance, minorOf } from "../config/base/versions";
+import { minorDistance, minorOf } from "../base/versions";
 
 /* The releases of Talos and Kubernetes that the program supports. */
 

@@ -1,4 +1,4 @@
-import { isPlainObject, mergeValues } from "../config/base/values";
+import { isPlainObject, mergeValues } from "../base/values";
 import type { Chart, ChartValues, ContainerSize } from "./chart";
 
 export type { ChartValues };

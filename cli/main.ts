@@ -1,5 +1,5 @@
-import { isInsideLab } from "../config/base/pulumi/simulatedRun";
-import { projectDirectory } from "../config/base/root";
+import { isInsideLab } from "../config/run/simulatedRun";
+import { projectDirectory } from "../base/root";
 import { exitCodeOf, exitCodes } from "./base/command/exitCodes";
 import { command, runMain } from "./base/command/runMain";
 import { thisMachine } from "./base/machine";

@@ -1,6 +1,6 @@
 import { formatProblem, removedEntry } from "./problems/configError";
 import { isError, type Problem } from "./problems/problem";
-import type { StackDocument } from "./file/parsedStackFile";
+import type { StackDocument } from "./file/stackDocument";
 
 /** Whether the fix of another problem solves this one, so that a second fix would do harm. */
 function followsFrom({ path, cause }: Problem, other: Problem): boolean {

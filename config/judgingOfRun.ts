@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { ReadState } from "./base/pulumi/cli";
-import { goesOnAfterFindings } from "./base/pulumi/repairRun";
-import { isSimulated } from "./base/pulumi/simulatedRun";
-import { exportedResources } from "./base/pulumi/stackState";
+import type { ReadState } from "../base/pulumi/cli";
+import { goesOnAfterFindings } from "./run/repairRun";
+import { isSimulated } from "./run/simulatedRun";
+import { exportedResources } from "../base/pulumi/stackState";
 import type { Judging } from "./checks/common/judgeFindings";
 import { namespace, parseSection } from "./file/configKeys";
 import { exemptionsIn } from "./sections/policy";

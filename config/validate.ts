@@ -17,7 +17,7 @@ import { withShapeDefaults } from "./model/shapeDefaults";
 import { unknownServerTypes } from "./checks/sizing/serverLocations";
 import { checksWith, forChecks } from "./checks";
 import { schemaProblems } from "./checks/input/schemaProblems";
-import { modelProviderProblems } from "./checks/platform/inference";
+import { modelProviderProblems } from "./checks/services/inference";
 
 export type ValidationResult = { readonly warnings: readonly Problem[] } & (
   | { readonly settings: Settings; readonly problems: readonly [] }

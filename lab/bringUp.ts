@@ -4,7 +4,7 @@ import { clusterMap, mapPage } from "../cli/commands/map/page";
 import { readCluster } from "../cli/commands/map/readCluster";
 import type { Progress } from "../cli/base/terminal/progress";
 import { ensureTools } from "../cli/base/tools/ensureTools";
-import { Connection } from "../components/kubernetes/connection";
+import { Connection } from "../components/shared/kubernetes/connection";
 import { WatchedClient } from "./kubernetes/watchedClient";
 import { defaultNetworks, Lab, LabError, type LabOptions } from "./lab";
 import { labTools } from "./labTools";

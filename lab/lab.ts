@@ -5,13 +5,13 @@ import type { Progress } from "../cli/base/terminal/progress";
 import { provideSnapshot } from "../cli/commands/preview/simulatedSnapshot";
 import { labStack } from "../cli/stack/selectStack";
 import { runEngine } from "../cli/stack/state/runEngine";
-import { PulumiCli, type PulumiResult } from "../config/base/pulumi/cli";
-import type { PulumiError } from "../config/base/pulumi/error";
-import { type PulumiOptions, runPulumi } from "../config/base/pulumi/process";
-import { projectDirectory } from "../config/base/root";
+import { PulumiCli, type PulumiResult } from "../base/pulumi/cli";
+import type { PulumiError } from "../base/pulumi/error";
+import { type PulumiOptions, runPulumi } from "../base/pulumi/process";
+import { projectDirectory } from "../base/root";
 import type { Settings } from "../config/sections/settings";
-import { readStackFile } from "../config/file/stackFile";
-import { features } from "../features";
+import { readStackFile } from "../platform/stackFile/stackFile";
+import { features } from "../platform/features";
 import {
   configOf,
   dummySecrets,
@@ -24,7 +24,7 @@ import {
 } from "../simulation/engine/dummyStack";
 import { encryptSecrets } from "../simulation/engine/encryptSecrets";
 import { initArguments, makeStack } from "../simulation/engine/makeStack";
-import { downloadsVariable } from "../config/base/render/downloads";
+import { downloadsVariable } from "../base/render/downloads";
 import { offlineEnvironment } from "../simulation/engine/offlineEnvironment";
 import { publicCidrSetting } from "../simulation/hetzner/addresses";
 import { HetznerCloud } from "../simulation/hetzner/cloud";
@@ -38,7 +38,7 @@ import { type LabNetworks, onLoopback } from "./stackFile/loopback";
 import { readSourceRecord, writeSourceRecord } from "./stackFile/source";
 import { setUpVendors } from "./stackFile/vendors";
 import { startSupervisor, stopSupervisor } from "./supervisor/control";
-import { run } from "../config/base/processes";
+import { run } from "../base/processes";
 
 export { LabError, type LabNetworks };
 

@@ -1,8 +1,8 @@
 import { existsSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { command } from "../cli/base/command/runMain";
-import { run } from "../config/base/processes";
-import { projectDirectory } from "../config/base/root";
+import { run } from "../base/processes";
+import { projectDirectory } from "../base/root";
 import { hasVendor } from "../config/model/nodes/topology";
 import { selfSigned } from "../simulation/certificates";
 import type { ProxmoxPlace } from "../simulation/http/serveVendors";

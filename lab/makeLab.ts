@@ -1,7 +1,7 @@
 import { exitCodeOf } from "../cli/base/command/exitCodes";
 import { command } from "../cli/base/command/runMain";
 import { Progress } from "../cli/base/terminal/progress";
-import { projectDirectory } from "../config/base/root";
+import { projectDirectory } from "../base/root";
 import { bringUp } from "./bringUp";
 import { labDirectory } from "./lab";
 

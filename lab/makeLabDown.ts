@@ -1,8 +1,8 @@
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { command } from "../cli/base/command/runMain";
-import { messageOf } from "../config/base/messageOf";
-import { projectDirectory } from "../config/base/root";
+import { messageOf } from "../base/messageOf";
+import { projectDirectory } from "../base/root";
 import { claimDrillDirectory } from "./drillLabs";
 import { labDirectory } from "./lab";
 import { takeDown } from "./takeDown";

@@ -3,12 +3,12 @@ import path from "node:path";
 import { labStack } from "../cli/stack/selectStack";
 import { logFileOf } from "../cli/stack/state/runEngine";
 import { skippable } from "../cli/deploy/up/skippableChecks";
-import { shellWord } from "../config/base/shell";
+import { shellWord } from "../base/shell";
 import { withFilesBeside } from "../config/file/filesBeside";
-import { insideLabVariable } from "../config/base/pulumi/simulatedRun";
-import { program } from "../config/base/root";
-import { readStackFileAt } from "../config/file/stackFile";
-import { features } from "../features";
+import { insideLabVariable } from "../config/run/simulatedRun";
+import { program } from "../base/root";
+import { readStackFileAt } from "../platform/stackFile/stackFile";
+import { features } from "../platform/features";
 import type { Lab } from "./lab";
 
 /** Where a command runs. */

@@ -3,7 +3,7 @@ import path from "node:path";
 import { labStack } from "../cli/stack/selectStack";
 import { causeOf, changesOf, EngineSteps, warningsOf } from "../cli/stack/state/engineOutput";
 import type { Progress } from "../cli/base/terminal/progress";
-import { run, type RunResult } from "../config/base/processes";
+import { run, type RunResult } from "../base/processes";
 import { type Lab, LabError } from "./lab";
 import { hybridProgram, inLabProject, labUpOptions, upLogFile } from "./operatorShell";
 import { withHetznerApi } from "./hetznerApi";

@@ -1,4 +1,4 @@
-import type { StateResource } from "../config/base/pulumi/state";
+import type { StateResource } from "../base/pulumi/state";
 
 /** What a step reads. A state and the old side of a plan both have it. */
 export type StoredResource = Pick<StateResource, "urn" | "retainOnDelete">;

@@ -1,4 +1,4 @@
-import { features } from "../features";
+import { features } from "../platform/features";
 import { servePack } from "./pack";
 
 servePack(features);

@@ -1,7 +1,7 @@
 import { webcrypto } from "node:crypto";
 import { isIP } from "node:net";
-import * as x509 from "../config/base/secrets/x509";
-import { ecdsa, createSigner } from "../config/base/secrets/signer";
+import * as x509 from "../base/secrets/x509";
+import { ecdsa, createSigner } from "../base/secrets/signer";
 import { type KeyPair, pemOf } from "./talos/secrets";
 
 const clockSkewMilliseconds = 5 * 60_000;

@@ -1,4 +1,4 @@
-import { type Json, type JsonObject, textAt } from "../config/base/json";
+import { type Json, type JsonObject, textAt } from "../base/json";
 import { homeRegion } from "../config/model/nodes/labels";
 import { HetznerCloud } from "./hetzner/cloud";
 import * as volumes from "./hetzner/volumes";

@@ -1,5 +1,5 @@
 import path from "node:path";
-import { projectDirectory } from "../config/base/root";
+import { projectDirectory } from "../base/root";
 
 /** Directory of the tools that `make setup` installs. */
 export const toolDirectory = path.join(projectDirectory(), ".tools", "bin");

@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync } from "node:fs";
 import path from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import { messageOf } from "../config/base/messageOf";
+import { messageOf } from "../base/messageOf";
 
 /** How long a process waits for the write lock. */
 const busyTimeoutMilliseconds = 30_000;

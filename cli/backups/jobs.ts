@@ -1,10 +1,10 @@
-import { dnsBackupJob, dnsBackupPattern, dnsNamespace } from "../../components/dns/names";
-import { etcdBackupNamespace, snapshotPattern } from "../../components/etcd/names";
+import { dnsBackupJob, dnsBackupPattern, dnsNamespace } from "../../components/galeraDns/names";
+import { etcdBackupNamespace, snapshotPattern } from "../../components/shared/uploads/etcdBackup";
 import { backupFolder } from "../../config/model/backups/destination";
-import { objectsJob, objectsSuffix } from "../../config/model/backups/objects";
+import { objectsJob, objectsSuffix } from "../../platform/backups/model/objects";
 import { backupNamespace } from "../../config/model/backups/volumeServers";
 import type { BucketSettings } from "../../config/sections/bucket";
-import type { ObjectName } from "../../config/model/features/plan";
+import type { ObjectName } from "../../config/model/plans/plan";
 import type { Settings } from "../../config/sections/settings";
 
 /** A job of the cluster that uploads backups to a bucket. */

@@ -1,10 +1,10 @@
 // @lazyImports
 import { setTimeout as sleep } from "node:timers/promises";
-import { readBootState } from "../../components/gate/bootState";
-import { readHardware } from "../../components/machines/own/hardware";
-import { PassphraseCipher } from "../../config/base/secrets/passphraseCipher";
-import { run, type RunOptions, type RunResult } from "../../config/base/processes";
-import { isSimulated } from "../../config/base/pulumi/simulatedRun";
+import { readBootState } from "../../components/talosNode/gate/bootState";
+import { readHardware } from "../../components/talosNode/machines/own/hardware";
+import { PassphraseCipher } from "../../base/secrets/passphraseCipher";
+import { run, type RunOptions, type RunResult } from "../../base/processes";
+import { isSimulated } from "../../config/run/simulatedRun";
 import type { Streams } from "./terminal/terminal";
 import { ensureTools } from "./tools/ensureTools";
 import { ensurePlugins } from "./tools/plugins";

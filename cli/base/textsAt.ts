@@ -1,4 +1,4 @@
-import { type Json, valueAt } from "../../config/base/json";
+import { type Json, valueAt } from "../../base/json";
 
 /** The strings in the list at a path. */
 export const textsAt = (object: Json, ...path: readonly string[]): readonly string[] =>

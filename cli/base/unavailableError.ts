@@ -1,4 +1,4 @@
-import { FixableError } from "../../config/base/fixableError";
+import { FixableError } from "../../base/fixableError";
 
 /** Something that a command needs cannot be had. A check then reports "unknown", with the problem and the fix. */
 export class UnavailableError extends FixableError {

@@ -1,12 +1,12 @@
 // @lazyImports
-import { ApiError } from "../../components/kubernetes/connection";
-import { isLostRequest } from "../../components/kubernetes/lostRequests";
-import { FixableError } from "../../config/base/fixableError";
-import { messageOf } from "../../config/base/messageOf";
-import { type Clock, type NotYet, type Pending, poll } from "../../config/base/wait";
+import { ApiError } from "../../components/shared/kubernetes/connection";
+import { isLostRequest } from "../../components/shared/kubernetes/lostRequests";
+import { FixableError } from "../../base/fixableError";
+import { messageOf } from "../../base/messageOf";
+import { type Clock, type NotYet, type Pending, poll } from "../../base/wait";
 import { NoResponseError } from "./http/request";
 
-export { type Clock, NotYet } from "../../config/base/wait";
+export { type Clock, NotYet } from "../../base/wait";
 
 export interface WaitOptions {
   /** Follows "waiting for": `the end of the pods of wiki`. */

@@ -1,9 +1,9 @@
 // @lazyImports
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { interruptSignals } from "../../config/base/processes";
-import { isInsideLab } from "../../config/base/pulumi/simulatedRun";
-import { projectDirectory } from "../../config/base/root";
+import { interruptSignals } from "../../base/processes";
+import { isInsideLab } from "../../config/run/simulatedRun";
+import { projectDirectory } from "../../base/root";
 import { refuseOutdatedState } from "../backups/state/refuseOutdatedState";
 import { refuseSeveral, UsageError } from "../base/command/exitCodes";
 import { optionsOf, type ParsedCommand } from "../base/command/parser";

@@ -1,4 +1,4 @@
-import { unsetSkipCheckpoints } from "../../config/base/pulumi/checkpoints";
+import { unsetSkipCheckpoints } from "../../base/pulumi/checkpoints";
 import { version } from "../../package.json";
 import { exitCodes } from "../base/command/exitCodes";
 import { parseCommandLine } from "../base/command/parser";

@@ -1,15 +1,15 @@
-import type { CronJob, Job } from "../../config/base/kubernetes/kinds/builtIn";
-import type { PostgresCluster } from "../../config/base/kubernetes/kinds/cloudNativePg";
-import { ownerLabel } from "../../config/model/backups/buckets";
-import { reportsConfigMap, reportsOf } from "../../config/model/backups/reports";
-import { maintenanceName } from "../../config/model/backups/server";
+import type { CronJob, Job } from "../../base/kubernetes/kinds/builtIn";
+import type { PostgresCluster } from "../../base/kubernetes/kinds/cloudNativePg";
+import { ownerLabel } from "../../platform/backups/model/buckets";
+import { reportsConfigMap, reportsOf } from "../../platform/backups/model/reports";
+import { maintenanceName } from "../../platform/backups/model/server";
 import { backupNamespace, claimsJobName } from "../../config/model/backups/volumeServers";
 import type { Settings } from "../../config/sections/settings";
 import {
   databasesOf,
   namespace as databaseNamespace,
   retentionJob,
-} from "../../features/postgres/databases";
+} from "../../platform/features/postgres/databases";
 import { maximumAgeHours } from "../backups/age";
 import { backupJobs, platformJobs } from "../backups/jobs";
 import { lastEndOf, type MaintenanceRun, maintenanceRunIn } from "../backups/server/maintenance";

@@ -1,5 +1,5 @@
-import type { CronJob } from "../../config/base/kubernetes/kinds/builtIn";
-import { namespace as databaseNamespace } from "../../features/postgres/databases";
+import type { CronJob } from "../../base/kubernetes/kinds/builtIn";
+import { namespace as databaseNamespace } from "../../platform/features/postgres/databases";
 import { nameOf, namespaceOf } from "../stack/cluster/objects";
 import type { BackupVerdict } from "./backupJudge";
 

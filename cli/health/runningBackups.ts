@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { backupLabel } from "../../components/backup/names";
-import type { Job, Pod } from "../../config/base/kubernetes/kinds/builtIn";
+import { backupLabel } from "../../platform/backups/components/names";
+import type { Job, Pod } from "../../base/kubernetes/kinds/builtIn";
 import {
   controllerOf,
   findNamed,

@@ -1,7 +1,7 @@
-import type { Feature, Features } from "../../config/model/features/feature";
-import { relationsOf } from "../../config/model/features/relations";
-import { stackSchemaOf } from "../../config/sections/stackSchema";
-import { objectAt, textAt } from "../../config/base/json";
+import type { Feature, Features } from "../../platform/plans/feature";
+import { relationsOf } from "../../platform/plans/relations";
+import { stackSchemaOf } from "../../platform/settings/schema";
+import { objectAt, textAt } from "../../base/json";
 import { changeList, ruleText } from "./changeList";
 import { rowsBelow, sectionSchemas } from "./keyRows";
 import { type Key, keyOf, keyTable, originalOf } from "./keyTable";

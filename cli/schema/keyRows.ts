@@ -1,14 +1,7 @@
 import { z } from "zod";
-import type { Features } from "../../config/model/features/feature";
-import { stackSchemaOf } from "../../config/sections/stackSchema";
-import {
-  type Json,
-  type JsonObject,
-  isList,
-  isObject,
-  objectAt,
-  textAt,
-} from "../../config/base/json";
+import type { Features } from "../../platform/plans/feature";
+import { stackSchemaOf } from "../../platform/settings/schema";
+import { type Json, type JsonObject, isList, isObject, objectAt, textAt } from "../../base/json";
 
 /** JSON schemas of the sections of a stack file, with defaults and descriptions. */
 export const sectionSchemas = (features: Features): JsonObject =>

@@ -1,4 +1,4 @@
-import { type JsonObject, isList, type Json, templateText, textAt } from "../../config/base/json";
+import { type JsonObject, isList, type Json, templateText, textAt } from "../../base/json";
 import { fullPath, type KeyRow, variantsOf } from "./keyRows";
 import { compactTable, withLinks } from "./markdownTable";
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { packageDirectory } from "../../config/base/root";
-import { features } from "../../features";
+import { packageDirectory } from "../../base/root";
+import { features } from "../../platform/features";
 import { commandPage, commandReference } from "./commandReference";
 import { talosPage, withOwnedFieldTable } from "./ownedFieldTable";
 import { readyMadePage, withReadyMadeTable } from "./readyMadeTable";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { FixableError } from "../../config/base/fixableError";
-import { packageDirectory } from "../../config/base/root";
+import { FixableError } from "../../base/fixableError";
+import { packageDirectory } from "../../base/root";
 
 export type Row = readonly string[];
 

@@ -1,9 +1,9 @@
-import { readyMadeEntries } from "../../catalog/apps/entries";
-import type { ReadyMade } from "../../catalog/apps/entry";
-import { imageVersion } from "../../config/model/images/version";
-import type { AppSettings } from "../../config/sections/app";
-import { completeAppIn, sidecarsOf } from "../../config/model/apps/apps";
-import { factsOf, loginModeOf } from "../../config/model/apps/readyMadeSettings";
+import { readyMadeEntries } from "../../platform/readyMade/entries";
+import type { ReadyMade } from "../../platform/readyMade/entry";
+import { imageVersion } from "../../platform/apps/images/version";
+import type { AppSettings } from "../../platform/apps/section";
+import { completeAppIn, sidecarsOf } from "../../platform/apps/model/apps";
+import { factsOf, loginModeOf } from "../../platform/apps/model/readyMadeSettings";
 import { withTable } from "./markdownTable";
 
 export const readyMadePage = "docs/applications/ready-made.md";

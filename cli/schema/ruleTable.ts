@@ -1,10 +1,10 @@
 import { globSync } from "node:fs";
 import path from "node:path";
 import type { Policies } from "@pulumi/policy";
-import type { Features } from "../../config/model/features/feature";
-import { featureFile } from "../../config/model/features/featureFile";
-import { packageDirectory } from "../../config/base/root";
-import { FixableError } from "../../config/base/fixableError";
+import type { Features } from "../../platform/plans/feature";
+import { featureFile } from "../../platform/plans/featureFile";
+import { packageDirectory } from "../../base/root";
+import { FixableError } from "../../base/fixableError";
 import { rules } from "../../policies/rules";
 import { type Row, withTables } from "./markdownTable";
 
@@ -37,12 +37,12 @@ const lastSubject = "pack";
 /**
  * The pack's README with the current rules, in one table for each subject.
  *
- * @param directory the folder that contains the page and `features`
+ * @param directory the folder that contains the page and `platform/features`
  */
 export function withRuleTables(features: Features, directory = packageDirectory): string {
   const ofFeatures = Object.keys(features).flatMap((key) =>
     rowsOf(
-      (featureFile(key, "rules", directory) ?? []) as Policies,
+      (featureFile(key, "rules", path.join(directory, "platform")) ?? []) as Policies,
       ` Only with \`hybrid:${key}\`.`,
     ),
   );

@@ -1,8 +1,8 @@
-import { editorSchemas } from "../../config/sections/editorSchema";
-import type { Features } from "../../config/model/features/feature";
-import { stackSchemaOf } from "../../config/sections/stackSchema";
-import type { JsonObject } from "../../config/base/json";
-import { features as allFeatures } from "../../features";
+import { editorSchemas } from "../../platform/stackFile/editorSchema";
+import type { Features } from "../../platform/plans/feature";
+import { stackSchemaOf } from "../../platform/settings/schema";
+import type { JsonObject } from "../../base/json";
+import { features as allFeatures } from "../../platform/features";
 import { configurationReference } from "./configurationReference";
 
 /** JSON schema of a stack file, for editors. */

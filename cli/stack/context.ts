@@ -1,5 +1,5 @@
 import type { StandingFinding } from "./findings";
-import type { PulumiCli } from "../../config/base/pulumi/cli";
+import type { PulumiCli } from "../../base/pulumi/cli";
 import type { Settings } from "../../config/sections/settings";
 import type { Needs } from "../base/command/definition";
 import type { Machine, RunProgram } from "../base/machine";

@@ -1,7 +1,7 @@
-import { PassphraseCipher } from "../../config/base/secrets/passphraseCipher";
+import { PassphraseCipher } from "../../base/secrets/passphraseCipher";
 import type { ParsedStackFile } from "../../platform/stackFile/parsedStackFile";
-import { readParsedStack } from "../../config/file/stackFile";
-import { valueAt } from "../../config/base/values";
+import { readParsedStack } from "../../platform/stackFile/stackFile";
+import { valueAt } from "../../base/values";
 import type { StackContext } from "./context";
 
 type Entries = readonly (readonly [key: string, value: string | undefined])[];

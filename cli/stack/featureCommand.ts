@@ -1,4 +1,4 @@
-import { FixableError } from "../../config/base/fixableError";
+import { FixableError } from "../../base/fixableError";
 import type { Invocation, Run } from "./command";
 import { extended } from "./context";
 import { refuseLab } from "./refuseLab";

@@ -1,8 +1,8 @@
 // @lazyImports
-import { MissingProgramError } from "../../config/base/processes";
-import { PulumiCli } from "../../config/base/pulumi/cli";
-import { pulumiEnvironment } from "../../config/base/pulumi/process";
-import type { ExportedState } from "../../config/base/pulumi/state";
+import { MissingProgramError } from "../../base/processes";
+import { PulumiCli } from "../../base/pulumi/cli";
+import { pulumiEnvironment } from "../../base/pulumi/process";
+import type { ExportedState } from "../../base/pulumi/state";
 import type { Machine, RunProgram } from "../base/machine";
 import { once } from "../base/once";
 import { eraseLine, Progress } from "../base/terminal/progress";

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { FixableError } from "../../config/base/fixableError";
-import { PassphraseCipher } from "../../config/base/secrets/passphraseCipher";
-import { projectDirectory } from "../../config/base/root";
-import { readParsedStack } from "../../config/file/stackFile";
-import { stackNames } from "../../config/base/pulumi/stackNames";
+import { FixableError } from "../../base/fixableError";
+import { PassphraseCipher } from "../../base/secrets/passphraseCipher";
+import { projectDirectory } from "../../base/root";
+import { readParsedStack } from "../../platform/stackFile/stackFile";
+import { stackNames } from "../../base/pulumi/stackNames";
 import type { Needs } from "../base/command/definition";
 import type { StackContext } from "./context";
 import { readingOfPulumi, readingsOf } from "./passphraseFile";

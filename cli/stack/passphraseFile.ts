@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { decodeLossy } from "../../config/base/text";
+import { decodeLossy } from "../../base/text";
 
 /*
  * What the bytes of a file with a passphrase can mean. An editor adds spaces, line ends and a byte order mark, and a

@@ -1,4 +1,4 @@
-import { isSimulated } from "../../config/base/pulumi/simulatedRun";
+import { isSimulated } from "../../config/run/simulatedRun";
 import { UsageError } from "../base/command/exitCodes";
 import { labStack } from "./selectStack";
 

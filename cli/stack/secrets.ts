@@ -1,4 +1,4 @@
-import type { BackupSecretKey, SecretKey } from "../../config/base/secrets/coreSecrets";
+import type { BackupSecretKey, SecretKey } from "../../config/names/coreSecrets";
 import { backupSecretCommands, secretCommands } from "../../config/problems/secretFixes";
 import { UnavailableError } from "../base/unavailableError";
 

@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { pulumiHome } from "../../config/base/pulumi/home";
-import { packageDirectory } from "../../config/base/root";
-import { stackNames } from "../../config/base/pulumi/stackNames";
+import { pulumiHome } from "../../base/pulumi/home";
+import { packageDirectory } from "../../base/root";
+import { stackNames } from "../../base/pulumi/stackNames";
 import { UsageError } from "../base/command/exitCodes";
 
 /** The stack of `hybrid lab`. It is never the default. */

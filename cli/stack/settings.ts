@@ -1,12 +1,12 @@
 import path from "node:path";
-import { type ReadState, stateReader } from "../../config/base/pulumi/cli";
-import { decryptSettings } from "../../config/file/encryptedSettings";
-import { refuseMisreadValues } from "../../config/file/rewriteGuard";
+import { type ReadState, stateReader } from "../../base/pulumi/cli";
+import { decryptSettings } from "../../platform/stackFile/encryptedSettings";
+import { refuseMisreadValues } from "../../platform/stackFile/rewriteGuard";
 import { isPassedFinding } from "../../config/checks/common/judgeFindings";
 import type { Settings } from "../../config/sections/settings";
-import { readStackFile } from "../../config/file/stackFile";
-import { parseSettings } from "../../config/stackSettings";
-import { features } from "../../features";
+import { readStackFile } from "../../platform/stackFile/stackFile";
+import { parseSettings } from "../../platform/stackFile/stackSettings";
+import { features } from "../../platform/features";
 import type { StandingFinding } from "./findings";
 
 const ignore = (): void => undefined;

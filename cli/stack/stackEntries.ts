@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
-import { type Json, type JsonObject, objectsAt, textAt } from "../../config/base/json";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../base/json";
 import { ownStacks, selectStack } from "./selectStack";
 
 /* Reads lists of a stack file without its schema: quickly, and also from a file with problems. */

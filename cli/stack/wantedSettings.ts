@@ -1,12 +1,12 @@
 import { isPassedFinding, withoutDeployment } from "../../config/checks/common/judgeFindings";
-import { notesWithoutState } from "../../migrations/state/databases";
-import type { ReadState } from "../../config/base/pulumi/cli";
-import { decryptSettings } from "../../config/file/encryptedSettings";
+import { notesWithoutState } from "../../migrations/platform/databases";
+import type { ReadState } from "../../base/pulumi/cli";
+import { decryptSettings } from "../../platform/stackFile/encryptedSettings";
 import type { Settings } from "../../config/sections/settings";
-import { readStackFile } from "../../config/file/stackFile";
-import { parseSettings } from "../../config/stackSettings";
-import { parseStackFile } from "../../config/file/stackText";
-import { features } from "../../features";
+import { readStackFile } from "../../platform/stackFile/stackFile";
+import { parseSettings } from "../../platform/stackFile/stackSettings";
+import { parseStackFile } from "../../platform/stackFile/stackText";
+import { features } from "../../platform/features";
 
 /** What the stack file states. */
 export interface Wanted {

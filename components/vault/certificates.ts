@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { operatorObject } from "../kubernetes/operatorObject";
+import { operatorObject } from "../shared/kubernetes/operatorObject";
 import { activeHost, type Flavor, vaultHosts } from "./flavors";
 import { vaultNamespace } from "./names";
 

@@ -2,7 +2,7 @@ import { createPublicKey } from "node:crypto";
 import { charts } from "../../catalog";
 import { canonicalRoots } from "../../config/model/network/trustedRoots";
 import type { Settings } from "../../config/sections/settings";
-import { kubePrismUrl } from "../talos/cluster";
+import { kubePrismUrl } from "../talosNode/machineConfig/cluster";
 import { flavors } from "./flavors";
 import { externalSecretsAccounts, namespaceRole, servicesMount, tokenAudience } from "./names";
 import { accessorMark, namespacePolicyText, namespaceTokens, policyText } from "./policies";

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { scriptFile } from "../../config/base/kubernetes/scriptFile";
+import { scriptFile } from "../../base/kubernetes/scriptFile";
 import type { ConfigurationStep } from "./configurationSteps";
 import { type Flavor, vaultUrls } from "./flavors";
 import { breakGlassMount } from "./names";

@@ -1,6 +1,6 @@
 import { containers } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
-import { unprivileged } from "../workloads/unprivileged";
+import { unprivileged } from "../shared/workloads/unprivileged";
 import { type Flavor, imageOf } from "./flavors";
 import { apiPort } from "./names";
 import { directories } from "./serverConfiguration";

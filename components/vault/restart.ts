@@ -1,9 +1,9 @@
-import { FixableError } from "../../config/base/fixableError";
-import { NotYet, poll, Settling } from "../../config/base/wait";
-import { ApiError, type Connection } from "../kubernetes/connection";
-import { isLostRequest } from "../kubernetes/lostRequests";
-import { isReady } from "../kubernetes/readiness";
-import { statefulSetPods } from "../kubernetes/statefulSets";
+import { FixableError } from "../../base/fixableError";
+import { NotYet, poll, Settling } from "../../base/wait";
+import { ApiError, type Connection } from "../shared/kubernetes/connection";
+import { isLostRequest } from "../shared/kubernetes/lostRequests";
+import { isReady } from "../shared/kubernetes/readiness";
+import { statefulSetPods } from "../shared/kubernetes/statefulSets";
 import type { Flavor } from "./flavors";
 import { vaultNamespace } from "./names";
 import { serverLabels } from "./values";

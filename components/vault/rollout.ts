@@ -1,18 +1,18 @@
 import { createHash } from "node:crypto";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import type { ConfigMap } from "../../config/base/kubernetes/kinds/builtIn";
+import type { ConfigMap } from "../../base/kubernetes/kinds/builtIn";
 import { unsealKeyAnnotation } from "../../config/deployed/changes/unsealKey";
 import type { Settings } from "../../config/sections/settings";
-import { resourceHook } from "../run/hooks";
-import { ClusterProvider } from "../kubernetes/clusterProvider";
-import { configHashKey } from "../workloads/configHash";
-import { findObject } from "../kubernetes/lostRequests";
+import { resourceHook } from "../shared/run/hooks";
+import { ClusterProvider } from "../shared/kubernetes/clusterProvider";
+import { configHashKey } from "../shared/workloads/configHash";
+import { findObject } from "../shared/kubernetes/lostRequests";
 import { flavors } from "./flavors";
 import { vaultNamespace } from "./names";
 import { restartOutdatedPods } from "./restart";
 import { type VaultSettings, vaultValues } from "./values";
-import { derivedFrom } from "../kubernetes/encryptedInputs";
+import { derivedFrom } from "../shared/kubernetes/encryptedInputs";
 
 /** With key shares, and during a change of the seal, a restarted pod waits for a person. */
 export const unsealsItself = ({ unseal, formerUnseal }: Settings["vault"]): boolean =>

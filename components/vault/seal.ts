@@ -1,5 +1,5 @@
 import type { Settings } from "../../config/sections/settings";
-import type { VaultSecretKey } from "../../config/base/secrets/coreSecrets";
+import type { VaultSecretKey } from "../../config/names/coreSecrets";
 import type { HclBlock } from "./hcl";
 
 export type SealSettings = Pick<Settings["vault"], "unseal" | "formerUnseal">;

@@ -2,7 +2,7 @@ import { size } from "../../catalog/chart";
 import { sealPlugins } from "../../catalog/images";
 import { resourcesOf } from "../../catalog/values";
 import type { Settings } from "../../config/sections/settings";
-import { unprivileged } from "../workloads/unprivileged";
+import { unprivileged } from "../shared/workloads/unprivileged";
 import { flavors, imageOf } from "./flavors";
 import type { HclBlock } from "./hcl";
 

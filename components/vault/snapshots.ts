@@ -1,11 +1,11 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type { Settings } from "../../config/sections/settings";
-import { bucketUpload, sourceFile } from "../uploads/bucketUpload";
+import { bucketUpload, sourceFile } from "../shared/uploads/bucketUpload";
 import { jobs } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
-import { snapshotJob } from "../uploads/snapshotJob";
-import { unprivileged } from "../workloads/unprivileged";
-import { onSite } from "../../config/base/kubernetes/siteLabel";
+import { snapshotJob } from "../shared/uploads/snapshotJob";
+import { unprivileged } from "../shared/workloads/unprivileged";
+import { onSite } from "../../config/names/siteLabel";
 import { type ClusterPlacement, hybridPlacement } from "../../config/model/nodes/placement";
 import { type Flavor, imageOf, vaultServerCount } from "./flavors";
 import { accountTokenFile, caVolume, clientUser, clientVariables } from "./initializationJob";

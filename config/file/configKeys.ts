@@ -1,4 +1,4 @@
-import { isEncrypted } from "../base/secrets/coreSecrets";
+import { isEncrypted } from "../names/coreSecrets";
 import type { Path } from "./yamlText";
 
 /* The keys and values of a stack's configuration. */

@@ -7,7 +7,7 @@ import { parseZoneFile } from "./zoneFile";
 import { formatValue, type Problem } from "../problems/problem";
 import { readProjectFile } from "./projectFile";
 import { wholeNumbers } from "../sections/values/spellings";
-import { isRecord, textOrEmpty, valueAt } from "../base/values";
+import { isRecord, textOrEmpty, valueAt } from "../../base/values";
 import { formatCount } from "./yamlLimits";
 import { proxiedRecords, withZoneFileLines, type ZoneSource } from "./zoneFileProblems";
 

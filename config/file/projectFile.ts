@@ -1,10 +1,10 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import path from "node:path";
 import { editFix, entryEditFix, type Fix, textFix } from "../problems/fix";
-import { nearest } from "../base/nearest";
+import { nearest } from "../../base/nearest";
 import { formatValue, type Problem } from "../problems/problem";
 import { formatCount } from "./yamlLimits";
-import { decodeText, EncodingError } from "../base/text";
+import { decodeText, EncodingError } from "../../base/text";
 
 type Failure = Pick<Problem, "message"> & Fix;
 

@@ -1,4 +1,4 @@
-import { valueAt } from "../base/values";
+import { valueAt } from "../../base/values";
 import type { CoreSettings } from "../sections/settings";
 import { hasSite } from "./nodes/topology";
 

@@ -1,11 +1,11 @@
-import { RunError } from "../base/pulumi/runError";
+import { RunError } from "../../base/pulumi/runError";
 import { findingLines } from "./finding";
 import type { Change, Remedy } from "./fix";
 import { printedEdit, printedFix, printsCommand } from "./printedFix";
 import type { Problem } from "./problem";
 import { isInCode, keyName } from "./wording";
 import { isDecrypted, secretMask, withoutDecrypted } from "./decrypted";
-import type { StackDocument } from "../file/parsedStackFile";
+import type { StackDocument } from "../file/stackDocument";
 
 function encryptedSettingCommand(path: string, stack: string | undefined): string {
   const inStack = stack ? ` --stack ${stack}` : "";

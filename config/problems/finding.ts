@@ -1,4 +1,4 @@
-import type { JsonObject } from "../base/json";
+import type { JsonObject } from "../../base/json";
 import { offeredExemption } from "./exemption";
 import type { FindingName } from "./findingNames";
 

@@ -1,4 +1,4 @@
-import { shellWord } from "../base/shell";
+import { shellWord } from "../../base/shell";
 import { withReferences } from "./references";
 
 /* A fix as a typed value, and its text. `printedFix.ts` adapts it to the file of one stack. */

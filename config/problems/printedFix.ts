@@ -1,9 +1,9 @@
 import { isCollection, isScalar, isSeq } from "yaml";
 import { type Change, changeCommand, type Remedy, remedyText } from "./fix";
 import { isError, parsePath, type Problem } from "./problem";
-import { isEncrypted } from "../base/secrets/coreSecrets";
+import { isEncrypted } from "../names/coreSecrets";
 import { isInCode, keyName } from "./wording";
-import type { StackDocument } from "../file/parsedStackFile";
+import type { StackDocument } from "../file/stackDocument";
 
 type Keys = ReturnType<typeof parsePath>;
 

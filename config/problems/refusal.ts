@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
-import { messageOf } from "../base/messageOf";
-import { hasEngine, isInline, ofRun } from "../base/pulumi/run";
-import { RunError } from "../base/pulumi/runError";
-import { reportFact } from "../base/pulumi/runFacts";
+import { messageOf } from "../../base/messageOf";
+import { hasEngine, isInline, ofRun } from "../../base/pulumi/run";
+import { RunError } from "../../base/pulumi/runError";
+import { reportFact } from "../run/runFacts";
 import { wordedError } from "./wording";
 
 /*

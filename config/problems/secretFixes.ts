@@ -1,10 +1,5 @@
 import { type Fix, secretFix } from "./fix";
-import {
-  backupSecretKeys,
-  coreSecrets,
-  secretKeys,
-  type SecretSpec,
-} from "../base/secrets/coreSecrets";
+import { backupSecretKeys, coreSecrets, secretKeys, type SecretSpec } from "../names/coreSecrets";
 
 /** The fix of a missing secret. */
 export const setSecretFix = ({ key, file, isGenerated }: SecretSpec): Fix =>

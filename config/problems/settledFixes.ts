@@ -1,6 +1,6 @@
 import { type Change, fixOf } from "./fix";
 import { parsePath, type Problem } from "./problem";
-import { isRecord } from "../base/values";
+import { isRecord } from "../../base/values";
 
 type Value = NonNullable<Change["value"]>;
 

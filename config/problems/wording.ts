@@ -1,7 +1,7 @@
 // @lazyImports
 import * as pulumi from "@pulumi/pulumi";
-import { allSecretKeys } from "../base/secrets/coreSecrets";
-import { ofRun } from "../base/pulumi/run";
+import { allSecretKeys } from "../names/coreSecrets";
+import { ofRun } from "../../base/pulumi/run";
 import { withoutDecrypted } from "./decrypted";
 
 /*

@@ -1,4 +1,4 @@
-import { RunError } from "../base/pulumi/runError";
+import { RunError } from "../../base/pulumi/runError";
 import { editFix } from "../problems/fix";
 import type { Problem } from "../problems/problem";
 import type { Settings } from "./settings";

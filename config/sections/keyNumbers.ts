@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { nearest } from "../base/nearest";
+import { nearest } from "../../base/nearest";
 import { formatValue } from "../problems/problem";
 
 /** The name of a derived key in `hybrid:keyNumbers`, such as `app/diary/ENCRYPTION_KEY`. */

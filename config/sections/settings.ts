@@ -8,7 +8,7 @@ import { backupSchedules, ownBuckets, backupSchema } from "./backup";
 import { bucket } from "./bucket";
 import { certificatesSchema } from "./certificates";
 import { dnsSchema } from "./dns";
-import type { PlannedFeature } from "../model/features/plan";
+import type { PlannedFeature } from "../model/plans/plan";
 import {
   ageRecipient,
   anyCidr,
@@ -32,7 +32,7 @@ import { keyNumbersSchema } from "./keyNumbers";
 import { hetznerLocation, nodeSchema } from "./node";
 import { policySchema } from "./policy";
 import { sharedStorageSchema, sharesSchema } from "./sharedStorage";
-import { defaultClusterNetworks } from "../base/specialNetworks";
+import { defaultClusterNetworks } from "../../base/specialNetworks";
 import { vaultSchema } from "./vault";
 import { platformSlots } from "./platformSlots";
 

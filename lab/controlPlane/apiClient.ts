@@ -1,5 +1,5 @@
-import { type Call, Connection } from "../../components/kubernetes/connection";
-import type { Json } from "../../config/base/json";
+import { type Call, Connection } from "../../components/shared/kubernetes/connection";
+import type { Json } from "../../base/json";
 
 /** Requests to an API server by path. */
 export class ApiClient {

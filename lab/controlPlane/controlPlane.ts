@@ -2,7 +2,7 @@ import { createHash, randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { outputOf } from "../../config/base/processes";
+import { outputOf } from "../../base/processes";
 import type { DesiredCluster } from "../../simulation/desiredLab";
 import { toolDirectory } from "../../simulation/installation";
 import { ApiClient } from "./apiClient";

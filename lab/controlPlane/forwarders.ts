@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { type Server, type Socket, connect, createServer } from "node:net";
-import { messageOf } from "../../config/base/messageOf";
+import { messageOf } from "../../base/messageOf";
 
 const apiPort = 6443;
 

@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import path from "node:path";
 import { IPv4 } from "ipaddr.js";
-import { replaceFile } from "../../config/base/replaceFile";
+import { replaceFile } from "../../base/replaceFile";
 import { Authority, type SignedCertificate } from "../../simulation/certificates";
 import { type ControlPlaneSecrets, type KeyPair, pemOf } from "../../simulation/talos/secrets";
 

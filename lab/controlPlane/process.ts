@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync } from "node:fs";
 import path from "node:path";
-import { runSync } from "../../config/base/processes";
+import { runSync } from "../../base/processes";
 
 const quickExitSeconds = 10;
 const quickExitsAllowed = 5;

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Call, Connection, isNotFound } from "../../components/kubernetes/connection";
-import { type Json, objectsAt, textAt } from "../../config/base/json";
+import { type Call, Connection, isNotFound } from "../../components/shared/kubernetes/connection";
+import { type Json, objectsAt, textAt } from "../../base/json";
 import { type ApiObject, type ObjectReference, referenceTo } from "./apiObject";
 
 /** The API server does not serve the kind. */

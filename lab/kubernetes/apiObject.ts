@@ -1,4 +1,4 @@
-import { type JsonObject, objectsAt, textAt } from "../../config/base/json";
+import { type JsonObject, objectsAt, textAt } from "../../base/json";
 
 export interface ObjectMetadata extends JsonObject {
   readonly name: string;
@@ -56,7 +56,7 @@ export const conditionsOf = (object: JsonObject): readonly Condition[] =>
 export const isTrue = (object: JsonObject, type: string): boolean =>
   conditionsOf(object).some((condition) => condition.type === type && condition.status === "True");
 
-export { isReady } from "../../components/kubernetes/readiness";
+export { isReady } from "../../components/shared/kubernetes/readiness";
 
 /**
  * Whether a Pulumi resource of this type states something for the cluster. The patch of a workload only waits

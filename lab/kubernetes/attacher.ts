@@ -1,5 +1,5 @@
 import { findNamed, isDeleted, nodeNameOf } from "../../cli/stack/cluster/objects";
-import { type Json, textAt, valueAt } from "../../config/base/json";
+import { type Json, textAt, valueAt } from "../../base/json";
 import { csiDriver } from "../../simulation/csiDrivers";
 import type { Store } from "../../simulation/store";
 import { orRefusal, VendorError } from "../../simulation/vendorError";

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { UnreachableError } from "../../components/kubernetes/connection";
-import { messageOf } from "../../config/base/messageOf";
+import { UnreachableError } from "../../components/shared/kubernetes/connection";
+import { messageOf } from "../../base/messageOf";
 import type { ApiClient } from "./apiClient";
 import type { WatchedClient } from "./watchedClient";
 

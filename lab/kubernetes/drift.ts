@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { isList, isObject, type Json, type JsonObject, objectsAt } from "../../config/base/json";
-import { ownValue } from "../../config/base/values";
+import { isList, isObject, type Json, type JsonObject, objectsAt } from "../../base/json";
+import { ownValue } from "../../base/values";
 import type { ApiObject } from "./apiObject";
 
 /** Metadata that changes without a change of what the program requested. */

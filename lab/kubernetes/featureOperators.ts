@@ -1,4 +1,4 @@
-import { features } from "../../features";
+import { features } from "../../platform/features";
 import type { Controller } from "./controllers";
 import { featureExtras } from "./models/features";
 import { isInstalled } from "./release";

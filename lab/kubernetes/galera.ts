@@ -1,12 +1,5 @@
-import { readyConditionOf } from "../../components/kubernetes/readiness";
-import {
-  type JsonObject,
-  numberAt,
-  objectAt,
-  objectsAt,
-  textAt,
-  valueAt,
-} from "../../config/base/json";
+import { readyConditionOf } from "../../components/shared/kubernetes/readiness";
+import { type JsonObject, numberAt, objectAt, objectsAt, textAt, valueAt } from "../../base/json";
 import { type ApiObject, isReady } from "./apiObject";
 import { modelledLabel } from "./models/render";
 

@@ -1,4 +1,4 @@
-import { numberAt, textAt, valueAt } from "../../config/base/json";
+import { numberAt, textAt, valueAt } from "../../base/json";
 import type { Store } from "../../simulation/store";
 import type { ApiClient } from "./apiClient";
 import { annotationOf, type ApiObject, referenceTo } from "./apiObject";

@@ -1,4 +1,4 @@
-import { numberAt, objectsAt, textAt, valueAt } from "../../config/base/json";
+import { numberAt, objectsAt, textAt, valueAt } from "../../base/json";
 import type { ApiClient } from "./apiClient";
 import { annotationOf, type ApiObject, referenceTo, uidOf } from "./apiObject";
 import type { Controller } from "./controllers";

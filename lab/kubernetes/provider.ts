@@ -2,15 +2,8 @@ import { randomInt } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import {
-  isList,
-  isObject,
-  type JsonObject,
-  objectAt,
-  templateText,
-  textAt,
-} from "../../config/base/json";
-import { simulatedVariable } from "../../config/base/pulumi/simulatedRun";
+import { isList, isObject, type JsonObject, objectAt, templateText, textAt } from "../../base/json";
+import { simulatedVariable } from "../../config/run/simulatedRun";
 import {
   type CreateRequest,
   type ResourceModel,
@@ -23,7 +16,7 @@ import {
   type Token,
 } from "../../simulation/plugins/providers/kubernetes";
 import type { Properties } from "../../simulation/plugins/values";
-import { ApiError } from "../../components/kubernetes/connection";
+import { ApiError } from "../../components/shared/kubernetes/connection";
 import { ApiClient, UnknownKindError } from "./apiClient";
 import { type ApiObject, type ObjectReference, referenceTo } from "./apiObject";
 import { asInputs, asOutputs, withInputSpelling, withStringData } from "./drift";

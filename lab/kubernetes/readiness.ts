@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { UnreachableError } from "../../components/kubernetes/connection";
+import { UnreachableError } from "../../components/shared/kubernetes/connection";
 import {
   isObject,
   numberAt,
@@ -9,7 +9,7 @@ import {
   templateText,
   textAt,
   valueAt,
-} from "../../config/base/json";
+} from "../../base/json";
 import { hasBrokenImage } from "../nodes/brokenImages";
 import type { ApiClient, ApiReader, ListFilter } from "./apiClient";
 import {

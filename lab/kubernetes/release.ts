@@ -1,4 +1,4 @@
-import { textAt } from "../../config/base/json";
+import { textAt } from "../../base/json";
 import { VendorError } from "../../simulation/vendorError";
 import type { ApiClient } from "./apiClient";
 import { type ApiObject, type ObjectReference, referenceTo } from "./apiObject";

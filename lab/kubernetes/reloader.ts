@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { charts } from "../../catalog";
 import { reloadedSources } from "../../cli/health/status/reloadedSources";
 import { createdAt, findNamed } from "../../cli/stack/cluster/objects";
-import { numberAt, textAt } from "../../config/base/json";
+import { numberAt, textAt } from "../../base/json";
 import type { ApiClient } from "./apiClient";
 import { type ApiObject, referenceTo, uidOf } from "./apiObject";
 import type { Controller } from "./controllers";

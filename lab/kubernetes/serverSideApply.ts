@@ -1,6 +1,10 @@
 import { randomBytes } from "node:crypto";
-import { ApiError, isNotFound, UnreachableError } from "../../components/kubernetes/connection";
-import { textAt } from "../../config/base/json";
+import {
+  ApiError,
+  isNotFound,
+  UnreachableError,
+} from "../../components/shared/kubernetes/connection";
+import { textAt } from "../../base/json";
 import type { Properties } from "../../simulation/plugins/values";
 import { type ApiClient, UnknownKindError } from "./apiClient";
 import { annotationOf, type ApiObject, referenceTo } from "./apiObject";

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { type JsonObject, numberAt, objectsAt, valueAt } from "../../config/base/json";
+import { type JsonObject, numberAt, objectsAt, valueAt } from "../../base/json";
 import type { ApiClient } from "./apiClient";
 import { type ApiObject, referenceTo } from "./apiObject";
 

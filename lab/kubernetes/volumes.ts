@@ -1,11 +1,11 @@
 import { posix } from "node:path";
-import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/base/json";
+import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../base/json";
 import {
   machineProvisioner,
   machineVolumesDirectory,
 } from "../../config/model/storage/volumeClasses";
-import { parseQuantity } from "../../config/base/quantity";
-import { toStrings } from "../../config/base/values";
+import { parseQuantity } from "../../base/quantity";
+import { toStrings } from "../../base/values";
 import { csiDriver, proxmoxDriver } from "../../simulation/csiDrivers";
 import { changeDirectories } from "../../simulation/own/disks";
 import { ProxmoxCluster } from "../../simulation/proxmox/cluster";

@@ -1,6 +1,6 @@
 import { once } from "node:events";
-import { Connection } from "../../components/kubernetes/connection";
-import { objectsAt, textAt } from "../../config/base/json";
+import { Connection } from "../../components/shared/kubernetes/connection";
+import { objectsAt, textAt } from "../../base/json";
 import { ApiClient, type ListFilter, UnknownKindError } from "./apiClient";
 import { type ApiObject, uidOf } from "./apiObject";
 

@@ -1,5 +1,5 @@
-import { containersOf } from "../../components/kubernetes/imagePulls";
-import { type JsonObject, textAt } from "../../config/base/json";
+import { containersOf } from "../../components/shared/kubernetes/imagePulls";
+import { type JsonObject, textAt } from "../../base/json";
 
 /* The lab downloads no image. The registry is down for a tag that ends in `.999`, and lacks one that ends in `.404`. */
 

@@ -1,6 +1,6 @@
-import { objectsAt, textAt, valueAt } from "../../config/base/json";
-import { toStrings } from "../../config/base/values";
-import { namespace } from "../../features/devices/schema";
+import { objectsAt, textAt, valueAt } from "../../base/json";
+import { toStrings } from "../../base/values";
+import { namespace } from "../../platform/features/devices/schema";
 import type { ApiClient } from "../kubernetes/apiClient";
 import { isReady, referenceTo } from "../kubernetes/apiObject";
 import type { Controller } from "../kubernetes/controllers";

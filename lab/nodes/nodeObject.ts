@@ -1,4 +1,4 @@
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/json";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../base/json";
 import type { SimulatedNode } from "../../simulation/simulatedNode";
 import type { ApiObject } from "../kubernetes/apiObject";
 

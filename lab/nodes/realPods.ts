@@ -1,13 +1,13 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { accountName } from "../../components/backup/claims/access";
-import { dnsNamespace } from "../../components/dns/names";
+import { accountName } from "../../platform/backups/components/claims/access";
+import { dnsNamespace } from "../../components/galeraDns/names";
 import { vaultNamespace } from "../../components/vault/names";
-import { objectsJob } from "../../config/model/backups/objects";
+import { objectsJob } from "../../platform/backups/model/objects";
 import { backupNamespace } from "../../config/model/backups/volumeServers";
-import { type JsonObject, objectsAt, textAt } from "../../config/base/json";
+import { type JsonObject, objectsAt, textAt } from "../../base/json";
 
-/* The pods of restic and of the backup server, which `drills/grounds/daemons/volumes/kubelet.ts` runs for the drills that ask for it. */
+/* The pods of restic and of the backup server, which `tests/drills/grounds/daemons/volumes/kubelet.ts` runs for the drills that ask for it. */
 
 export const isRealPod = (pod: JsonObject): boolean =>
   objectsAt(pod, "spec", "containers").some(({ name }) => name === "restic" || name === "rclone");
@@ -24,7 +24,7 @@ export const realPodsFile = (directory: string): string => path.join(directory, 
 /** The same for the tasks of `isWithVault`. */
 export const realVaultFile = (directory: string): string => path.join(directory, "real-vault");
 
-/** The same for the pod that writes DNS records, which `drills/dns/zoneEdits/writers.ts` runs. */
+/** The same for the pod that writes DNS records, which `tests/drills/dns/zoneEdits/writers.ts` runs. */
 export const realZonesFile = (directory: string): string => path.join(directory, "real-zones");
 
 export const isZonesPod = (pod: JsonObject): boolean =>
@@ -36,7 +36,7 @@ const isIn = (pod: JsonObject, namespace: string): boolean =>
 export const isVaultServer = (pod: JsonObject): boolean =>
   isIn(pod, vaultNamespace) && textAt(pod, "metadata", "labels", "component") === "server";
 
-/** The pods that `drills/backups/restoreWhole/vault.ts` runs. */
+/** The pods that `tests/drills/backups/restoreWhole/vault.ts` runs. */
 export const isWithVault = (pod: JsonObject): boolean =>
   isVaultServer(pod) ||
   (isIn(pod, vaultNamespace) && isTask(pod)) ||

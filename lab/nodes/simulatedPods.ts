@@ -1,6 +1,6 @@
 import { isWriter } from "../../cli/stack/cluster/writingJobs";
-import { refusalCode } from "../../components/backup/names";
-import { type Json, objectAt, objectsAt, textAt } from "../../config/base/json";
+import { refusalCode } from "../../platform/backups/components/names";
+import { type Json, objectAt, objectsAt, textAt } from "../../base/json";
 import type { Store } from "../../simulation/store";
 import type { ApiClient } from "../kubernetes/apiClient";
 import { type ApiObject, isReady, referenceTo, uidOf } from "../kubernetes/apiObject";

@@ -6,7 +6,7 @@ import {
   nodeNameOf,
   phaseOf,
 } from "../../cli/stack/cluster/objects";
-import { objectAt, textAt, valueAt } from "../../config/base/json";
+import { objectAt, textAt, valueAt } from "../../base/json";
 import { csiDriver } from "../../simulation/csiDrivers";
 import type { Store } from "../../simulation/store";
 import { recordsOf } from "../../simulation/talos/records";

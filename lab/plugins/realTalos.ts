@@ -1,7 +1,7 @@
 import { gunzipSync } from "node:zlib";
 import { status } from "@grpc/grpc-js";
 import { parse } from "protobufjs";
-import { callTalos } from "../../components/gate/talosApi";
+import { callTalos } from "../../components/talosNode/gate/talosApi";
 import type { TalosApi } from "../../simulation/plugins/providers/talos/request";
 import type { Target } from "../../simulation/talos/connection";
 import { type RpcCode, rpcError } from "../../simulation/talos/rpcError";

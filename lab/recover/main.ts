@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { command } from "../../cli/base/command/runMain";
 import { recover } from "../../cli/commands/recover/recoverStack";
 import { labStack } from "../../cli/stack/selectStack";
-import { projectDirectory } from "../../config/base/root";
+import { projectDirectory } from "../../base/root";
 import { defaultNetworks, Lab, LabError, labDirectory } from "../lab";
 import { readSource, readSourceRecord } from "../stackFile/source";
 import { exclusively } from "../supervisor/supervisorSocket";

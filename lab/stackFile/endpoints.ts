@@ -1,7 +1,7 @@
 import { isIP, isIPv4 } from "node:net";
-import { contains } from "../../config/base/cidr";
-import { loopbackNetworks, unusableNetworks } from "../../config/base/specialNetworks";
-import { isRecord } from "../../config/base/values";
+import { contains } from "../../base/cidr";
+import { loopbackNetworks, unusableNetworks } from "../../base/specialNetworks";
+import { isRecord } from "../../base/values";
 
 /* Finds endpoints by their form, so that a new key needs no entry here. */
 

@@ -1,19 +1,19 @@
 import { isIPv4, isIPv6 } from "node:net";
 import { z } from "zod";
-import { contains, isNetwork } from "../../config/base/cidr";
-import { decryptSettings, encryptedPaths } from "../../config/file/encryptedSettings";
+import { contains, isNetwork } from "../../base/cidr";
+import { decryptSettings, encryptedPaths } from "../../platform/stackFile/encryptedSettings";
 import { isPassedOn } from "../../config/file/secretSettings";
 import { withFilesBeside } from "../../config/file/filesBeside";
-import { mergeJson, type JsonObject } from "../../config/base/json";
+import { mergeJson, type JsonObject } from "../../base/json";
 import { formatValue } from "../../config/problems/problem";
-import { projectDirectory } from "../../config/base/root";
+import { projectDirectory } from "../../base/root";
 import type { Settings } from "../../config/sections/settings";
 import { fullKey } from "../../config/file/configKeys";
-import { parseSettings } from "../../config/stackSettings";
-import { parseStackFile } from "../../config/file/stackText";
+import { parseSettings } from "../../platform/stackFile/stackSettings";
+import { parseStackFile } from "../../platform/stackFile/stackText";
 import { validate } from "../../platform/settings/validate";
-import { textOrEmpty, valueAt } from "../../config/base/values";
-import { features } from "../../features";
+import { textOrEmpty, valueAt } from "../../base/values";
+import { features } from "../../platform/features";
 import { dummyStackFile, stackFileYaml } from "../../simulation/engine/dummyStack";
 import { LabError } from "../labError";
 import {

@@ -1,12 +1,12 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { shellWord } from "../../config/base/shell";
-import { decryptSettings } from "../../config/file/encryptedSettings";
+import { shellWord } from "../../base/shell";
+import { decryptSettings } from "../../platform/stackFile/encryptedSettings";
 import { formatValue } from "../../config/problems/problem";
 import type { Settings } from "../../config/sections/settings";
-import { readStackFile, readStackFileAt } from "../../config/file/stackFile";
-import { parseSettings, printWarning } from "../../config/stackSettings";
-import { features } from "../../features";
+import { readStackFile, readStackFileAt } from "../../platform/stackFile/stackFile";
+import { parseSettings, printWarning } from "../../platform/stackFile/stackSettings";
+import { features } from "../../platform/features";
 import { LabError } from "../labError";
 import { type AddressTable, type LabNetworks, onLoopback } from "./loopback";
 

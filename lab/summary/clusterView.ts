@@ -1,5 +1,5 @@
-import { objectsAt, textAt, valueAt } from "../../config/base/json";
-import { siteLabelKey } from "../../config/base/kubernetes/siteLabel";
+import { objectsAt, textAt, valueAt } from "../../base/json";
+import { siteLabelKey } from "../../config/names/siteLabel";
 import type { ApiReader } from "../kubernetes/apiClient";
 import { type ApiObject, conditionsOf, isReady } from "../kubernetes/apiObject";
 import { notSimulatedLabel } from "../kubernetes/chart";

@@ -1,5 +1,5 @@
 import { claimedGib } from "../../config/model/cost/quantity";
-import { type JsonObject, objectsAt, textAt } from "../../config/base/json";
+import { type JsonObject, objectsAt, textAt } from "../../base/json";
 import type { ApiObject } from "../kubernetes/apiObject";
 
 /** Memory of a node's pods, and the memory that the scheduler may give to them. */

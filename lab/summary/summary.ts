@@ -1,5 +1,5 @@
 import { table } from "../../cli/base/terminal/table";
-import { isPackage } from "../../config/base/root";
+import { isPackage } from "../../base/root";
 import { makeLab } from "../stackFile/source";
 import { type ClusterView, isComplete, type WorkloadView } from "./clusterView";
 

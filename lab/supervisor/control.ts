@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { closeSync, mkdirSync, openSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { program } from "../../config/base/root";
+import { program } from "../../base/root";
 import { programNames } from "../controlPlane/programs";
 import type { TimingProfile } from "../controlPlane/timing";
 import { labProcesses } from "./labProcesses";

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { replaceFile } from "../../config/base/replaceFile";
-import { messageOf } from "../../config/base/messageOf";
+import { replaceFile } from "../../base/replaceFile";
+import { messageOf } from "../../base/messageOf";
 import { type DesiredLab, emptyLab, type ReadDesired } from "../../simulation/desiredLab";
 import { MachineApis } from "../../simulation/machineApi/machineApis";
 import type { MachineOperations } from "../../simulation/machineApi/operations";

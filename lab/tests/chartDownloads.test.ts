@@ -8,10 +8,10 @@ import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { createSync } from "tar";
 import { stringify } from "yaml";
-import { upgradeVariable } from "../../config/base/pulumi/repairRun";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
-import { offlinePreviewVariable } from "../../config/base/pulumi/simulatedRun";
-import { downloadsVariable } from "../../config/base/render/downloads";
+import { upgradeVariable } from "../../config/run/repairRun";
+import { resourceType } from "../../base/pulumi/resourceTypes";
+import { offlinePreviewVariable } from "../../config/run/simulatedRun";
+import { downloadsVariable } from "../../base/render/downloads";
 import { toolDirectory } from "../../simulation/installation";
 import { registryContent, sendContent } from "../../tests/support/chartRegistry";
 import {

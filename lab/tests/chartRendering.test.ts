@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { stringify } from "yaml";
-import { signatureKey } from "../../config/base/pulumi/engineValues";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { signatureKey } from "../../base/pulumi/engineValues";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 import { toolDirectory } from "../../simulation/installation";
 import {
   chartFiles,

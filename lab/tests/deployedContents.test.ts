@@ -38,7 +38,7 @@ function writeFiles(site: string, size: string): void {
 
 const project = EngineProject.ofSources({
   "index.ts": `import * as k8s from "@pulumi/kubernetes";
-import { transformKubernetesResources } from "./components/kubernetes/transformations";
+import { transformKubernetesResources } from "./components/shared/kubernetes/transformations";
 transformKubernetesResources();
 new k8s.helm.v3.Release("store", { name: "store", namespace: "default", chart: ${at("store")}, version: "1.0.0" });
 new k8s.kustomize.v2.Directory("overlay", { directory: ${at("overlay")} });

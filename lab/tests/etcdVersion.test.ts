@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import path from "node:path";
-import { root } from "../../config/base/root";
+import { root } from "../../base/root";
 
 const outputOf = (tool: string, args: string): string =>
   execFileSync(path.join(root, ".tools/bin", tool), args.split(" "), {

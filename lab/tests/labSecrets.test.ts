@@ -1,9 +1,9 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { root } from "../../config/base/root";
-import { readStackFile } from "../../config/file/stackFile";
-import { parseSettings } from "../../config/stackSettings";
+import { root } from "../../base/root";
+import { readStackFile } from "../../platform/stackFile/stackFile";
+import { parseSettings } from "../../platform/stackFile/stackSettings";
 import { configOf, isSecret } from "../../simulation/engine/dummyStack";
 import { Lab } from "../lab";
 

@@ -2,9 +2,9 @@ import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse, stringify } from "yaml";
-import { type JsonObject, mergeJson } from "../../config/base/json";
-import { root } from "../../config/base/root";
-import { readStackFile } from "../../config/file/stackFile";
+import { type JsonObject, mergeJson } from "../../base/json";
+import { root } from "../../base/root";
+import { readStackFile } from "../../platform/stackFile/stackFile";
 import { Lab, type LabNetworks } from "../lab";
 
 /** Networks that no test in another process uses. */

@@ -1,8 +1,8 @@
-import { containersOf } from "../../components/kubernetes/imagePulls";
-import { type JsonObject, objectAt, templateText, textAt, valueAt } from "../../config/base/json";
+import { containersOf } from "../../components/shared/kubernetes/imagePulls";
+import { type JsonObject, objectAt, templateText, textAt, valueAt } from "../../base/json";
 import { neededCoreSecrets } from "../../config/model/cluster/neededSecrets";
 import { validate } from "../../platform/settings/validate";
-import { features } from "../../features";
+import { features } from "../../platform/features";
 import { exampleInput } from "../../tests/support/examples";
 import { exampleSections, recordStack, type Sections } from "../../tests/support/featureExamples";
 import { ProgramGraph, recordGraph } from "../../tests/support/programGraph";

@@ -1,4 +1,4 @@
-import { type JsonObject, textAt } from "../../config/base/json";
+import { type JsonObject, textAt } from "../../base/json";
 
 /* The objects that deleted expired backups in earlier releases, as a state has them until its next deployment. */
 

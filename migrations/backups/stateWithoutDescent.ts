@@ -1,4 +1,4 @@
-import { messageOf } from "../../config/base/messageOf";
+import { messageOf } from "../../base/messageOf";
 
 /*
  * The backups of the state that 0.4.0 and earlier wrote. No file beside them records their descent, and their states

@@ -1,4 +1,4 @@
-import type { Node } from "../../config/base/kubernetes/kinds/builtIn";
+import type { Node } from "../../base/kubernetes/kinds/builtIn";
 
 /* The cordon that an interrupted recovery of 0.7.0 leaves on a node. It has a label of its own, and no purpose. */
 

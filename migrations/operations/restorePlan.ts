@@ -1,5 +1,5 @@
-import { FixableError } from "../../config/base/fixableError";
-import type { KubernetesObject } from "../../config/base/kubernetes/kinds/live";
+import { FixableError } from "../../base/fixableError";
+import type { KubernetesObject } from "../../base/kubernetes/kinds/live";
 import { isOfUntaggedRun } from "../backups/untaggedSnapshots";
 
 /*

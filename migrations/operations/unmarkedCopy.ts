@@ -1,4 +1,4 @@
-import { type Json, textAt, valueAt } from "../../config/base/json";
+import { type Json, textAt, valueAt } from "../../base/json";
 
 /* An interrupted `hybrid app copy` of 0.4.0. It has left only its pod beside a stopped workload, and may have moved files. */
 

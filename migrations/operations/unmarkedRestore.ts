@@ -1,4 +1,4 @@
-import type { CronJob, Job } from "../../config/base/kubernetes/kinds/builtIn";
+import type { CronJob, Job } from "../../base/kubernetes/kinds/builtIn";
 
 /*
  * What an interrupted `hybrid app restore` of 0.4.0 or earlier leaves in the cluster. No annotation tells that it has

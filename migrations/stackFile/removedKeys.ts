@@ -1,4 +1,4 @@
-import { isRecord } from "../../config/base/values";
+import { isRecord } from "../../base/values";
 
 /* The stack file in a backup of an earlier release can have keys that today's schema lacks. */
 

@@ -1,5 +1,5 @@
-import { type JsonObject, objectAt } from "../../config/base/json";
-import type { Deployment } from "../../config/base/kubernetes/kinds/builtIn";
+import { type JsonObject, objectAt } from "../../base/json";
+import type { Deployment } from "../../base/kubernetes/kinds/builtIn";
 
 /**
  * Whether the Deployment of an application has `rollingUpdate` only as a default of Kubernetes, which no apply removes.

@@ -1,4 +1,4 @@
-import { type JsonObject, textAt } from "../../config/base/json";
+import { type JsonObject, textAt } from "../../base/json";
 
 /**
  * Up to 0.3.0, the namespace of each application had the key of the bucket. Warns in the run that takes it out.

@@ -1,6 +1,6 @@
-import { type JsonObject, textAt } from "../../config/base/json";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
-import { nameOfUrn } from "../../config/base/pulumi/urn";
+import { type JsonObject, textAt } from "../../base/json";
+import { resourceType } from "../../base/pulumi/resourceTypes";
+import { nameOfUrn } from "../../base/pulumi/urn";
 
 /** A random password of release 0.3.0 or earlier on which data can depend. It takes the place of key number 1. */
 export interface KeptSecret {

@@ -1,11 +1,11 @@
 import { homeSiteOf } from "../../config/sections/absentKeys";
-import { calledNames } from "../../config/sections/values/appCalls";
-import type { AppSettings } from "../../config/sections/app";
-import { serviceAddress } from "../../config/base/cidr";
-import type { Plan } from "../../config/model/features/plan";
+import { calledNames } from "../apps/model/calls";
+import type { AppSettings } from "../apps/section";
+import { serviceAddress } from "../../base/cidr";
+import type { Plan } from "../../config/model/plans/plan";
 import type { Settings } from "../../config/sections/settings";
 import { hasSite, isUntainted, topologyOf } from "../../config/model/nodes/topology";
-import { isHomeOnly } from "../../config/model/network/homeAccess";
+import { isHomeOnly } from "../../config/model/network/appAccess";
 
 /** The names of the applications with `access: home`, and of all that they call, also indirectly. */
 export function neededAtHome(

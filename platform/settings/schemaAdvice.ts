@@ -1,16 +1,16 @@
 import type { Problem } from "../../config/problems/problem";
 import { z } from "zod";
-import { stopFix } from "../../config/model/apps/stopped";
-import { ownValue, valueAtPath } from "../../config/base/values";
-import { composeEdit, composeValueEdit } from "../../config/checks/input/composeKeys";
+import { stopFix } from "../apps/model/stopped";
+import { ownValue, valueAtPath } from "../../base/values";
+import { composeEdit, composeValueEdit } from "../apps/checks/composeKeys";
 import { editFix, type Fix, removalFix } from "../../config/problems/fix";
-import type { Features } from "../../config/model/features/feature";
+import type { Features } from "../plans/feature";
 import { booleans } from "../../config/sections/values/spellings";
 import { keyName } from "../../config/problems/wording";
 import type { SchemaAdvice } from "../../config/platform";
-import { unlistedFeature } from "../../config/model/features/unlisted";
-import { unknownUse } from "../../config/checks/input/unknownUse";
-import { stackSchemaOf } from "../../config/sections/stackSchema";
+import { unlistedFeature } from "../plans/unlisted";
+import { unknownUse } from "../apps/checks/unknownUse";
+import { stackSchemaOf } from "./schema";
 
 type Path = readonly PropertyKey[];
 

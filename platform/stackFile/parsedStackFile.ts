@@ -1,5 +1,5 @@
-import type { Features } from "../../config/model/features/feature";
-import type { StackDocument } from "../../config/file/parsedStackFile";
+import type { Features } from "../plans/feature";
+import type { StackDocument } from "../../config/file/stackDocument";
 
 /** A stack file, as it was read with a list of features. */
 export interface ParsedStackFile extends StackDocument {

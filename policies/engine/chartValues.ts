@@ -1,5 +1,5 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { formatJson } from "../../config/base/values";
+import { formatJson } from "../../base/values";
 import { releaseOf } from "../read/releases";
 import type { Report } from "./rule";
 import { checkEach } from "./unknown";

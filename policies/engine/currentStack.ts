@@ -1,5 +1,5 @@
 import type { PatchedField } from "../../config/model/nodes/ownedFields";
-import type { StateResource } from "../../config/base/pulumi/state";
+import type { StateResource } from "../../base/pulumi/state";
 
 interface CurrentStack {
   /** `hybrid:nodes`, as written. */

@@ -1,5 +1,5 @@
 import type { Chart } from "../../catalog";
-import type { Feature } from "../../config/model/features/feature";
+import type { Feature } from "../../platform/plans/feature";
 
 /** What the rules know of an enabled feature. Its plan is not among it, so they check the program independently. */
 export type DeclaredFeature = Pick<Feature, "charts" | "privileges"> & {

@@ -1,5 +1,5 @@
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
-import { valueAt } from "../../config/base/values";
+import { resourceType } from "../../base/pulumi/resourceTypes";
+import { valueAt } from "../../base/values";
 import { programInputs } from "./program";
 import { known } from "./unknown";
 

@@ -1,4 +1,4 @@
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 import { ownedFieldFix } from "../../config/model/nodes/ownedFields";
 import { currentStack } from "./currentStack";
 import { programInputs } from "./program";

@@ -1,6 +1,6 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { named } from "./namedResource";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 import { noteShape } from "./programShape";
 
 /** A resource that only the pack knows: the `Release` that stands for a HelmRelease. */

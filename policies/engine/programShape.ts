@@ -1,6 +1,6 @@
 import type { Policies, PolicyPackConfig, ResourceValidationArgs } from "@pulumi/policy";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
-import { isRecord, valueAt } from "../../config/base/values";
+import { resourceType } from "../../base/pulumi/resourceTypes";
+import { isRecord, valueAt } from "../../base/values";
 import { rulesConfiguration } from "./stackConfiguration";
 import { known } from "./unknown";
 

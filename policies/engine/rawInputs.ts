@@ -1,7 +1,7 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import * as proxies from "@pulumi/policy/proxy";
-import { secretSignature, signatureKey, unknownValue } from "../../config/base/pulumi/engineValues";
-import { isRecord, withoutNulls } from "../../config/base/values";
+import { secretSignature, signatureKey, unknownValue } from "../../base/pulumi/engineValues";
+import { isRecord, withoutNulls } from "../../base/values";
 import { named } from "./namedResource";
 import { programInputs } from "./program";
 import { markedProperties, noteMarks } from "./secretMarks";

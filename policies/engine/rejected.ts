@@ -4,9 +4,9 @@ import { eachObject } from "../read/kubernetesObjects";
 import { machineOf } from "../read/machines";
 import { releaseOf } from "../read/releases";
 import type { Report } from "./rule";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 import { collectUnknowns } from "./unknown";
-import { toText, valueAt } from "../../config/base/values";
+import { toText, valueAt } from "../../base/values";
 import { eachContainer, eachWorkload } from "../read/workloads";
 
 /** Software that this cluster does not use. */

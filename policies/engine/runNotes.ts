@@ -1,5 +1,5 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 
 /** Notes of the rules during a run, without duplicates. A rule at the end of the run reports them. */
 export class RunNotes<T> {

@@ -1,5 +1,5 @@
 import { specialSecretSig, specialSigKey } from "@pulumi/pulumi/runtime/rpc";
-import { isRecord } from "../../config/base/values";
+import { isRecord } from "../../base/values";
 
 /** Properties as the engine sends them, by the properties that a rule reads. */
 export const sentProperties = new WeakMap<object, { readonly toJavaScript: () => unknown }>();

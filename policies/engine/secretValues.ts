@@ -1,6 +1,6 @@
 import { specialSecretSig, specialSigKey } from "@pulumi/pulumi/runtime/rpc";
 import { isAmbiguous, masked, piecesOf } from "../../config/problems/masking";
-import { valueAt } from "../../config/base/values";
+import { valueAt } from "../../base/values";
 import { carrierOf } from "../read/contents/inside";
 import { oncePerResource } from "./oncePerResource";
 import { programInputs } from "./program";

@@ -11,7 +11,7 @@ import { nameList } from "./nameList";
 import type { Finding, Program, Report } from "./rule";
 import { collectUnknowns, known } from "./unknown";
 import { eachObject, type KubernetesObject } from "../read/kubernetesObjects";
-import { elementReaders, isRecord, toText, valueAt } from "../../config/base/values";
+import { elementReaders, isRecord, toText, valueAt } from "../../base/values";
 import { someContainer, type Workload } from "../read/workloads";
 import { stableName } from "./generatedNames";
 

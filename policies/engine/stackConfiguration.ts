@@ -1,12 +1,12 @@
 import type { Policies, PolicyPackConfig } from "@pulumi/policy";
-import { withFeatureKeys } from "../../config/model/apps/featureKeys";
-import { appsIn } from "../../config/model/apps/resolved";
+import { withFeatureKeys } from "../../platform/apps/model/featureKeys";
+import { appsIn } from "../../platform/apps/model/resolved";
 import { cleanForm } from "../../config/sections/values/cleanForm";
 import { validParts } from "../../config/sections/values/validParts";
 import { type PatchedField, patchedFields } from "../../config/model/nodes/ownedFields";
-import { enabledFeatures } from "../../config/model/features/enabled";
-import type { Features } from "../../config/model/features/feature";
-import { stackSchemaOf } from "../../config/sections/stackSchema";
+import { enabledFeatures } from "../../platform/plans/enabled";
+import type { Features } from "../../platform/plans/feature";
+import { stackSchemaOf } from "../../platform/settings/schema";
 import { portText, publicPortsOf } from "../../config/model/network/ports";
 import { findingNames } from "../../config/problems/findingNames";
 import { policySchema } from "../../config/sections/policy";
@@ -17,7 +17,7 @@ import type { DeclaredFeature } from "./enabledFeatures";
 import { shortKeys } from "./stackFileLine";
 import { topologySettings } from "./topologySettings";
 import { noteUnknownRules } from "./unknownSettings";
-import { elementReaders, valueAt } from "../../config/base/values";
+import { elementReaders, valueAt } from "../../base/values";
 
 /** The engine's configuration by whole key, each section as JSON text. */
 export type Config = Readonly<Record<string, string>>;

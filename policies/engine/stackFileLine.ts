@@ -1,4 +1,4 @@
-import { type Json, tryParseJson } from "../../config/base/json";
+import { type Json, tryParseJson } from "../../base/json";
 
 /** The section of the stack file that the pack reads its settings from. */
 export const policyKey = "hybrid:policy";

@@ -1,5 +1,5 @@
 import * as policySdk from "@pulumi/policy/proxy";
-import { unknownValue } from "../../config/base/pulumi/engineValues";
+import { unknownValue } from "../../base/pulumi/engineValues";
 
 /** A value that a rule needs and a preview does not know. */
 export interface MissingValue {

@@ -1,11 +1,11 @@
 import type { Policies, PolicyPackConfig } from "@pulumi/policy";
-import type { Features } from "../../config/model/features/feature";
-import { nearest } from "../../config/base/nearest";
+import type { Features } from "../../platform/plans/feature";
+import { nearest } from "../../base/nearest";
 import { findingNames } from "../../config/problems/findingNames";
-import { projectDirectory } from "../../config/base/root";
-import { readParsedStack, StackFileError } from "../../config/file/stackFile";
+import { projectDirectory } from "../../base/root";
+import { readParsedStack, StackFileError } from "../../platform/stackFile/stackFile";
 import type { ParsedStackFile } from "../../platform/stackFile/parsedStackFile";
-import { elementReaders, valueAt, valueAtPath } from "../../config/base/values";
+import { elementReaders, valueAt, valueAtPath } from "../../base/values";
 import { removedPolicyNames } from "../../migrations/stackFile/removedKeys";
 
 /** A name in the settings of the pack that has no effect, and the nearest name that has one. */

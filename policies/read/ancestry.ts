@@ -1,5 +1,5 @@
 import type { PolicyResource, ResourceValidationArgs } from "@pulumi/policy";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 import { type DeclaredFeature, enabledFeature } from "../engine/enabledFeatures";
 import { programInputs } from "../engine/program";
 

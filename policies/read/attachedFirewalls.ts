@@ -1,7 +1,7 @@
 import type { PolicyResource } from "@pulumi/policy";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 import { known, unchecked } from "../engine/unknown";
-import { elementReaders } from "../../config/base/values";
+import { elementReaders } from "../../base/values";
 
 /** Firewalls of a server or an attachment. */
 interface AttachedFirewalls {

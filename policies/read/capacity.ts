@@ -1,12 +1,12 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { controlPlanePods, defaultMaxPods } from "../../config/base/scheduling";
-import { sum } from "../../config/base/sum";
-import { binarySuffixes, parseQuantity } from "../../config/base/quantity";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { controlPlanePods, defaultMaxPods } from "../../base/scheduling";
+import { sum } from "../../base/sum";
+import { binarySuffixes, parseQuantity } from "../../base/quantity";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 import { type ServerType, serverTypes } from "../../config/sections/values/serverTypes";
-import { valueAt } from "../../config/base/values";
+import { valueAt } from "../../base/values";
 import { currentStack } from "../engine/currentStack";
-import { listAt } from "../../config/base/lists";
+import { listAt } from "../../base/lists";
 
 /** The effective request of a pod for one resource. A limit is the default of its request. */
 export function podRequest(podSpec: unknown, resource: string): number {

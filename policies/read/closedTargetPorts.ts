@@ -1,6 +1,6 @@
 import type { PolicyResource } from "@pulumi/policy";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
-import { elementReaders, valueAt } from "../../config/base/values";
+import { resourceType } from "../../base/pulumi/resourceTypes";
+import { elementReaders, valueAt } from "../../base/values";
 import type { Program } from "../engine/rule";
 import { attachedFirewalls } from "./attachedFirewalls";
 import { isCovered, opened, portSpan } from "./firewalls";

@@ -1,8 +1,8 @@
 import type { PolicyResource } from "@pulumi/policy";
 import { known } from "../engine/unknown";
 import { ancestorOfType } from "./ancestry";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
-import { formatJson } from "../../config/base/values";
+import { resourceType } from "../../base/pulumi/resourceTypes";
+import { formatJson } from "../../base/values";
 
 /** A cluster of the stack with its nodes. */
 export interface Cluster {

@@ -1,5 +1,5 @@
 import { prefixBits } from "./addresses";
-import { valueAt } from "../../config/base/values";
+import { valueAt } from "../../base/values";
 
 /** A range of ports, both ends included. Protocols without ports have 0. */
 export interface PortSpan {

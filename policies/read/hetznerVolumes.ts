@@ -1,6 +1,6 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { sum } from "../../config/base/sum";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { sum } from "../../base/sum";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 import { type Exempting, isExempt } from "../engine/exemptions";
 import { shownResource } from "../engine/namedResource";
 import { hetznerClaims, hetznerUse } from "./volumes/coverage";

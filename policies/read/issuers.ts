@@ -1,4 +1,4 @@
-import { valueAt } from "../../config/base/values";
+import { valueAt } from "../../base/values";
 import type { KubernetesObject } from "./kubernetesObjects";
 
 /** Annotations that name the issuer of cert-manager. */

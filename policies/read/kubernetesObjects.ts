@@ -3,7 +3,7 @@ import { bundledObjects } from "./yamlBundles";
 import { afterPatches, changesOf } from "./patches/changes";
 import { showingOnce } from "../engine/oncePerResource";
 import { checkEach, known, collectUnknowns } from "../engine/unknown";
-import { elementReaders, lazyRecord, textOrEmpty, valueAt } from "../../config/base/values";
+import { elementReaders, lazyRecord, textOrEmpty, valueAt } from "../../base/values";
 
 /** A Kubernetes object of the program: a resource of its own, or a part of a list or YAML file. */
 export interface KubernetesObject {

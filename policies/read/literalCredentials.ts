@@ -1,5 +1,5 @@
 import { checkEach, collectUnknowns } from "../engine/unknown";
-import { elementReaders, isRecord } from "../../config/base/values";
+import { elementReaders, isRecord } from "../../base/values";
 
 const word = "(?:password|passwd|token|api[-_]?key|private[-_]?key|secret[-_]?key|access[-_]?key)";
 const credentialKey = new RegExp(`${word}s?$`, "i");

@@ -1,5 +1,5 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { isRecord, valueAt, valueAtPath } from "../../config/base/values";
+import { isRecord, valueAt, valueAtPath } from "../../base/values";
 import { known } from "../engine/unknown";
 import { eachObject, type KubernetesObject } from "./kubernetesObjects";
 import { releaseOf } from "./releases";

@@ -2,7 +2,7 @@ import type { ResourceValidationArgs } from "@pulumi/policy";
 import { parseAllDocuments } from "yaml";
 import { oncePerResource } from "../engine/oncePerResource";
 import { collectUnknowns } from "../engine/unknown";
-import { elementReaders, isRecord, valueAt } from "../../config/base/values";
+import { elementReaders, isRecord, valueAt } from "../../base/values";
 
 /** A document of a machine config. */
 export type MachineDocument = Readonly<Record<string, unknown>>;

@@ -1,6 +1,6 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { type MachineDocument, machineDocuments, ofKind, settingAt } from "./machineDocuments";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 
 /** The machine config of a node, as far as the patches set it. */
 export interface Machine {

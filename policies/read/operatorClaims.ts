@@ -1,4 +1,4 @@
-import { elementReaders, lazyRecord, toText, valueAt } from "../../config/base/values";
+import { elementReaders, lazyRecord, toText, valueAt } from "../../base/values";
 import type { KubernetesObject } from "./kubernetesObjects";
 import type { ClaimSpec } from "./workloadTypes";
 

@@ -1,7 +1,7 @@
-import { elementReaders, lazyRecord, textOrEmpty, valueAt } from "../../config/base/values";
+import { elementReaders, lazyRecord, textOrEmpty, valueAt } from "../../base/values";
 import type { KubernetesObject } from "./kubernetesObjects";
 import { dataClaims, replicasIn } from "./operatorClaims";
-import { listAt } from "../../config/base/lists";
+import { listAt } from "../../base/lists";
 import { hostLabel, required } from "./placement";
 import type { Workload } from "./workloadTypes";
 

@@ -1,5 +1,5 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { elementReaders, valueAt } from "../../config/base/values";
+import { elementReaders, valueAt } from "../../base/values";
 import type { Billable } from "../../config/model/cost/billable";
 import {
   type CostItems,

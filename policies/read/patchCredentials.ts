@@ -1,4 +1,4 @@
-import { isRecord, textOrEmpty } from "../../config/base/values";
+import { isRecord, textOrEmpty } from "../../base/values";
 import { eachLiteral, holdsCredential } from "./literalCredentials";
 import type { MachineDocument } from "./machineDocuments";
 

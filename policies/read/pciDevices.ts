@@ -1,5 +1,5 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { elementReaders } from "../../config/base/values";
+import { elementReaders } from "../../base/values";
 import { isNodeMachine } from "./ancestry";
 
 /** Whether the program gives a VM a PCI device. A node without a GPU ignores that input. */

@@ -1,17 +1,17 @@
 // @lazyImports
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { siteLabelKey } from "../../config/base/kubernetes/siteLabel";
+import { siteLabelKey } from "../../config/names/siteLabel";
 import { gpuLabelKey } from "../../config/model/nodes/labels";
 import { allocatable } from "./capacity";
-import { listAt } from "../../config/base/lists";
+import { listAt } from "../../base/lists";
 import { type MachineDocument, machineDocuments, ofKind, settingAt } from "./machineDocuments";
 import { type AppliedPatch, patchesOn } from "./patches/changes";
 import { merged } from "./patches/merged";
-import type { SchedulerNode, Taint } from "../../config/base/scheduling";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
-import { isRecord, textOrEmpty, valueAt } from "../../config/base/values";
+import type { SchedulerNode, Taint } from "../../base/scheduling";
+import { resourceType } from "../../base/pulumi/resourceTypes";
+import { isRecord, textOrEmpty, valueAt } from "../../base/values";
 
-export { eligibleNodes, meets, required, toleratedNodes } from "../../config/base/scheduling";
+export { eligibleNodes, meets, required, toleratedNodes } from "../../base/scheduling";
 
 /** A node of the program. */
 export interface ProgramNode extends SchedulerNode {

@@ -1,8 +1,8 @@
-import { sum } from "../../config/base/sum";
-import { binarySuffixes } from "../../config/base/quantity";
-import { textOrEmpty, valueAt } from "../../config/base/values";
+import { sum } from "../../base/sum";
+import { binarySuffixes } from "../../base/quantity";
+import { textOrEmpty, valueAt } from "../../base/values";
 import { podRequest } from "./capacity";
-import { listAt } from "../../config/base/lists";
+import { listAt } from "../../base/lists";
 import { nodeList, type ProgramNode } from "./placement";
 import { containersOf, type PodGroup } from "./podGroups";
 import { antiAffinityTerms, isKeptApart, termSelects } from "./podSelectors";

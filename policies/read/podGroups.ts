@@ -1,9 +1,9 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { instanceTypeKey, instanceTypes } from "../../config/model/nodes/labels";
-import { valueAt } from "../../config/base/values";
+import { valueAt } from "../../base/values";
 import { isOfHybrid } from "./ancestry";
 import { objectsOf } from "./kubernetesObjects";
-import { listAt } from "../../config/base/lists";
+import { listAt } from "../../base/lists";
 import {
   eligibleNodes,
   type ProgramNode,

@@ -1,6 +1,6 @@
-import { toStrings, valueAt } from "../../config/base/values";
+import { toStrings, valueAt } from "../../base/values";
 import { known } from "../engine/unknown";
-import { listAt } from "../../config/base/lists";
+import { listAt } from "../../base/lists";
 import { hostLabel, meets, required } from "./placement";
 import type { Workload } from "./workloadTypes";
 

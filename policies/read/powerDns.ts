@@ -1,6 +1,6 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { eachObject } from "./kubernetesObjects";
-import { isRecord, valueAt } from "../../config/base/values";
+import { isRecord, valueAt } from "../../base/values";
 
 /** Settings of a PowerDNS server by name. */
 export interface PowerDnsSettings {

@@ -9,7 +9,7 @@ import {
 import { eachObject, type KubernetesObject, objectsOf } from "./kubernetesObjects";
 import { type Release, releaseOf } from "./releases";
 import { checkEach, collectUnknowns, known } from "../engine/unknown";
-import { elementReaders, isRecord, lazyRecord, toText, valueAt } from "../../config/base/values";
+import { elementReaders, isRecord, lazyRecord, toText, valueAt } from "../../base/values";
 import { type ClaimSpec, eachWorkload, specOfClaim, type Workload } from "./workloads";
 
 /** A claim of the program. */

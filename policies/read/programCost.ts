@@ -1,7 +1,7 @@
 import type { PolicyResource } from "@pulumi/policy";
 import type { Bill } from "../../config/model/cost/bill";
 import { hetznerBillables, type CostItems } from "../../config/model/cost/hetznerBillables";
-import { valueAtPath } from "../../config/base/values";
+import { valueAtPath } from "../../base/values";
 import { type OrderedLoadBalancer, orderedLoadBalancers } from "./orderedLoadBalancers";
 import { hetznerUse } from "./volumes/coverage";
 import { programVolumes, type ProgramVolumes } from "./volumes/programVolumes";
@@ -13,7 +13,7 @@ import {
   type OwnCosts,
   ownersBill,
 } from "../../config/model/cost/ownersBill";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 import { known } from "../engine/unknown";
 
 export interface ProgramCost {

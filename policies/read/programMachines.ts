@@ -1,6 +1,6 @@
 import { type Machine, machineOf } from "./machines";
 import type { Program } from "../engine/rule";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 
 /** A machine with site and role of its node. */
 export interface NodeMachine extends Machine {

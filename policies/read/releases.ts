@@ -1,11 +1,11 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { type Chart, chartNameOf, chartsByName } from "../../catalog";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 import { featureChart } from "../engine/enabledFeatures";
 import { shownResource } from "../engine/namedResource";
 import { known, unchecked } from "../engine/unknown";
 import { insideOf } from "./contents/inside";
-import { isRecord, textOrEmpty, valueAt } from "../../config/base/values";
+import { isRecord, textOrEmpty, valueAt } from "../../base/values";
 
 /** A Helm release of the program. */
 export interface Release {

@@ -1,12 +1,12 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { highestWeight } from "../../config/base/kubernetes/routeWeight";
-import { visitorAddress } from "../../config/base/kubernetes/visitorHeaders";
-import { sum } from "../../config/base/sum";
-import { formatJson, valueAt } from "../../config/base/values";
+import { highestWeight } from "../../config/names/routeWeight";
+import { visitorAddress } from "../../config/names/visitorHeaders";
+import { sum } from "../../base/sum";
+import { formatJson, valueAt } from "../../base/values";
 import type { Report } from "../engine/rule";
 import { collectUnknowns } from "../engine/unknown";
 import { eachObject } from "./kubernetesObjects";
-import { listAt } from "../../config/base/lists";
+import { listAt } from "../../base/lists";
 
 /* All HTTPS host names share one route table, which Envoy loads or rejects as a whole. */
 

@@ -1,7 +1,7 @@
 import type { PolicyResource } from "@pulumi/policy";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
-import { meets } from "../../config/base/scheduling";
-import { toText } from "../../config/base/values";
+import { resourceType } from "../../base/pulumi/resourceTypes";
+import { meets } from "../../base/scheduling";
+import { toText } from "../../base/values";
 import { known } from "../engine/unknown";
 import { isNodeMachine } from "./ancestry";
 

@@ -1,9 +1,9 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { servers } from "../../catalog/servers";
-import { textOrEmpty, toStrings, valueAt } from "../../config/base/values";
+import { textOrEmpty, toStrings, valueAt } from "../../base/values";
 import { isOfPlatform } from "./ancestry";
 import { repositoryOf } from "./images";
-import { listAt } from "../../config/base/lists";
+import { listAt } from "../../base/lists";
 import type { Workload } from "./workloadTypes";
 
 /** The container that kubectl selects. The others are sidecars. */

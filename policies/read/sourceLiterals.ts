@@ -1,19 +1,20 @@
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { packageDirectory, projectDirectory } from "../../config/base/root";
+import { packageDirectory, projectDirectory } from "../../base/root";
 
 /** Folders of a clone without an owner's own resources. */
 const otherFolders: readonly string[] = [
+  "base",
   "catalog",
   "cli",
   "config",
   "dist",
   "docs",
-  "features",
   "lab",
   "lib",
   "migrations",
   "node_modules",
+  "platform",
   "policies",
   "sdks",
   "simulation",

@@ -1,6 +1,6 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
-import { isRecord, valueAt } from "../../config/base/values";
+import { resourceType } from "../../base/pulumi/resourceTypes";
+import { isRecord, valueAt } from "../../base/values";
 import { isOfHybrid } from "./ancestry";
 import { insideOf } from "./contents/inside";
 import type { KubernetesObject } from "./kubernetesObjects";

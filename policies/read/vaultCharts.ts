@@ -1,6 +1,6 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { type Release, releaseOf } from "./releases";
-import { isRecord, valueAt } from "../../config/base/values";
+import { isRecord, valueAt } from "../../base/values";
 
 /** The release of OpenBao or Vault; undefined for any other resource. */
 export function vaultRelease(resource: ResourceValidationArgs): Release | undefined {

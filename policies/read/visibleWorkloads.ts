@@ -1,5 +1,5 @@
 import type { ChartWorkload } from "../../catalog";
-import { isRecord, valueAt } from "../../config/base/values";
+import { isRecord, valueAt } from "../../base/values";
 import type { Release } from "./releases";
 import { known } from "../engine/unknown";
 

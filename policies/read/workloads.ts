@@ -9,7 +9,7 @@ import { operatorPods } from "./operatorPods";
 import { type AppliedPatch, patchesOn } from "./patches/changes";
 import { merged } from "./patches/merged";
 import { checkEach, collectUnknowns, known } from "../engine/unknown";
-import { elementReaders, isRecord, lazyRecord, valueAt } from "../../config/base/values";
+import { elementReaders, isRecord, lazyRecord, valueAt } from "../../base/values";
 import { type VisibleWorkload, visibleWorkloads } from "./visibleWorkloads";
 import type { ClaimSpec, Workload } from "./workloadTypes";
 

@@ -1,13 +1,13 @@
 import { globSync } from "node:fs";
 import path from "node:path";
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { withoutUrlCredentials } from "../../config/base/render/credentials";
-import { RenderFailure } from "../../config/base/render/errors";
-import { filesMatching } from "../../config/base/render/filePatterns";
-import { limitedManifests } from "../../config/base/render/manifests";
-import { projectDirectory } from "../../config/base/root";
-import { elementReaders, toText } from "../../config/base/values";
-import { readLossy } from "../../config/base/text";
+import { withoutUrlCredentials } from "../../base/render/credentials";
+import { RenderFailure } from "../../base/render/errors";
+import { filesMatching } from "../../base/render/filePatterns";
+import { limitedManifests } from "../../base/render/manifests";
+import { projectDirectory } from "../../base/root";
+import { elementReaders, toText } from "../../base/values";
+import { readLossy } from "../../base/text";
 import { known, unchecked } from "../engine/unknown";
 import { insideOf } from "./contents/inside";
 

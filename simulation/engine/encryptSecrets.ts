@@ -1,4 +1,4 @@
-import { PassphraseCipher } from "../../config/base/secrets/passphraseCipher";
+import { PassphraseCipher } from "../../base/secrets/passphraseCipher";
 import { offlinePassphrase } from "./offlineEnvironment";
 
 /**

@@ -1,6 +1,6 @@
 import path from "node:path";
-import { simulatedVariable } from "../../config/base/pulumi/simulatedRun";
-import { stepsTakenVariable } from "../../config/base/pulumi/skippedSteps";
+import { simulatedVariable } from "../../config/run/simulatedRun";
+import { stepsTakenVariable } from "../../config/run/skippedSteps";
 
 export interface OfflineDirectories {
   /** PULUMI_HOME with the plugins. Also the directory for temporary files. */

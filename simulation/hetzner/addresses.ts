@@ -1,5 +1,5 @@
 import ipaddr from "ipaddr.js";
-import { rangeOf } from "../../config/base/cidr";
+import { rangeOf } from "../../base/cidr";
 import { setting } from "../settings";
 import { VendorError } from "../vendorError";
 import type { HetznerCloud } from "./cloud";

@@ -1,4 +1,4 @@
-import { contains } from "../../config/base/cidr";
+import { contains } from "../../base/cidr";
 import type { Packet } from "../machine";
 import type { HetznerCloud } from "./cloud";
 import type { Firewall, FirewallRule, Labels } from "./objects";

@@ -1,4 +1,4 @@
-import { type JsonObject, objectAt } from "../../config/base/json";
+import { type JsonObject, objectAt } from "../../base/json";
 import { HetznerCloud, type Kind } from "../hetzner/cloud";
 import type { Labels } from "../hetzner/objects";
 import type { Store } from "../store";

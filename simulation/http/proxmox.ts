@@ -1,4 +1,4 @@
-import { prefixLengthOf } from "../../config/base/cidr";
+import { prefixLengthOf } from "../../base/cidr";
 import { ProxmoxCluster } from "../proxmox/cluster";
 import { defaultCores, getHost, hosts, isHostDown, type ProxmoxHost } from "../proxmox/home";
 import { listPciDevices } from "../proxmox/pciDevices";

@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import { parse } from "protobufjs";
-import { minorDistance } from "../../config/base/versions";
+import { minorDistance } from "../../base/versions";
 import { VendorError } from "../vendorError";
 import type { Caller, MachineOperations } from "./operations";
 import { listResources } from "./resources";

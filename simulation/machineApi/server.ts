@@ -2,7 +2,7 @@ import * as http2 from "node:http2";
 import type { AddressInfo, Server, Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import { status } from "@grpc/grpc-js";
-import { messageOf } from "../../config/base/messageOf";
+import { messageOf } from "../../base/messageOf";
 import { VendorError } from "../vendorError";
 import { execute, type Members } from "./methods";
 import type { MachineOperations } from "./operations";

@@ -1,4 +1,4 @@
-import { contains } from "../../config/base/cidr";
+import { contains } from "../../base/cidr";
 import type { Machine } from "../machine";
 import type { Network } from "./network";
 

@@ -1,4 +1,4 @@
-import { prefixLengthOf } from "../../config/base/cidr";
+import { prefixLengthOf } from "../../base/cidr";
 import type { NodeConfiguration } from "../talos/configuration";
 import { deviceOf, mountsOf } from "./disks";
 import { type OwnMachine, systemDiskOf, uuidOf } from "./machines";

@@ -1,5 +1,5 @@
 import { isPluginName, plugins } from "../../catalog/plugins";
-import { isOlder } from "../../config/base/versions";
+import { isOlder } from "../../base/versions";
 import { type ProviderModel, VendorError } from "./model";
 import { childrenOf } from "./tables/table";
 import { isProperties, type Properties, revealAll } from "./values";

@@ -1,4 +1,4 @@
-import { ownValue } from "../../config/base/values";
+import { ownValue } from "../../base/values";
 import { type Properties, type Value, containsUnknown, isProperties, reveal } from "./values";
 
 export type ChangeKind = "add" | "update" | "delete";

@@ -2,9 +2,9 @@ import { existsSync, realpathSync, rmSync, statSync, writeFileSync } from "node:
 import { homedir } from "node:os";
 import path from "node:path";
 import { type PluginName, pluginNames, plugins as pins } from "../../catalog/plugins";
-import { program } from "../../config/base/root";
-import { replaceFile } from "../../config/base/replaceFile";
-import { shellQuote } from "../../config/base/shell";
+import { program } from "../../base/root";
+import { replaceFile } from "../../base/replaceFile";
+import { shellQuote } from "../../base/shell";
 
 /** The plugins need Node 26, which the project installs for itself. */
 function nodeProgram(): string {

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { randomBytes } from "node:crypto";
-import { valueAt } from "../../config/base/json";
+import { valueAt } from "../../base/json";
 import { checkRawState } from "./bridge";
 import { withDefaults, withoutNulls } from "./defaults";
 import { type Change, changesBetween } from "./diff";

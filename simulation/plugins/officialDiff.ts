@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { ownValue } from "../../config/base/values";
+import { ownValue } from "../../base/values";
 import { type Change, type Steps, differences } from "./diff";
 import { defaultsKey } from "./defaults";
 import {

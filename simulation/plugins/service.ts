@@ -3,7 +3,7 @@ import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import type { IResourceProviderServer } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import { PluginInfo } from "@pulumi/pulumi/proto/plugin_pb";
 import * as rpc from "@pulumi/pulumi/proto/provider_pb";
-import { valueAt } from "../../config/base/json";
+import { valueAt } from "../../base/json";
 import { type Change, changesBetween } from "./diff";
 import type { Inventory } from "./inventory";
 import { type Identified, Lifecycle, type Recorded } from "./lifecycle";

@@ -1,5 +1,5 @@
-import { secretSignature, signatureKey, unknownValue } from "../../config/base/pulumi/engineValues";
-import { isRecord, ownValue } from "../../config/base/values";
+import { secretSignature, signatureKey, unknownValue } from "../../base/pulumi/engineValues";
+import { isRecord, ownValue } from "../../base/values";
 
 /** A property value in the engine's wire format: JSON, with special objects for secrets and outputs. */
 export type Value = null | boolean | number | string | readonly Value[] | Properties;

@@ -4,7 +4,7 @@ import { Any } from "google-protobuf/google/protobuf/any_pb";
 import { Struct } from "google-protobuf/google/protobuf/struct_pb";
 import { ErrorResourceInitFailed } from "@pulumi/pulumi/proto/provider_pb";
 import { Status } from "@pulumi/pulumi/proto/status_pb";
-import { messageOf } from "../../config/base/messageOf";
+import { messageOf } from "../../base/messageOf";
 import { IncompleteError } from "./lifecycle";
 import type { Properties } from "./values";
 

@@ -1,4 +1,4 @@
-import type { Json } from "../../config/base/json";
+import type { Json } from "../../base/json";
 
 export interface VmConfig {
   readonly name: string;

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { isObject } from "../../config/base/json";
+import { isObject } from "../../base/json";
 import type { ProxmoxCluster } from "./cluster";
 import { purgeFromHa } from "./ha";
 import { getHost, proxmoxError } from "./home";

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { parseAllDocuments } from "yaml";
 import { z } from "zod";
-import { type Json, objectAt, textAt } from "../../config/base/json";
+import { type Json, objectAt, textAt } from "../../base/json";
 import { type Volume, volumesOf } from "../../config/model/storage/partitions";
 import type { Role } from "../../config/sections/settings";
 import { schematicIdOf } from "../../config/model/nodes/schematicId";
-import { tagOf } from "../../config/base/versions";
+import { tagOf } from "../../base/versions";
 import type { KubeSpanSettings } from "../network/kubeSpan";
 import type { NodeTaint } from "../simulatedNode";
 import type { ControlPlaneSecrets, KeyPair } from "./secrets";

@@ -1,4 +1,4 @@
-import { minorDistance } from "../../config/base/versions";
+import { minorDistance } from "../../base/versions";
 import type { Machine, MachineVendor } from "../machine";
 import { readNetwork } from "../network/network";
 import { Outages } from "../outages";

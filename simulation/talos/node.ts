@@ -1,4 +1,4 @@
-import { contains } from "../../config/base/cidr";
+import { contains } from "../../base/cidr";
 import { schematicAnnotation } from "../../config/model/nodes/schematicId";
 import type { SimulatedNode } from "../simulatedNode";
 import type { Machine } from "../machine";

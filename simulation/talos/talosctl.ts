@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { closeSync, existsSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { run, type SyncResult } from "../../config/base/processes";
+import { run, type SyncResult } from "../../base/processes";
 import type { Role } from "../../config/sections/settings";
 import { toolDirectory } from "../installation";
 

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { schematicIdOf } from "../../config/model/nodes/schematicId";
-import { minorDistance, tagOf } from "../../config/base/versions";
+import { minorDistance, tagOf } from "../../base/versions";
 import type { Machine, MachineVendor } from "../machine";
 import { Outages } from "../outages";
 import type { Store } from "../store";

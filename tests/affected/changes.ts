@@ -1,4 +1,4 @@
-import { runSync } from "../../config/base/processes";
+import { runSync } from "../../base/processes";
 
 export class BaseError extends Error {}
 

@@ -18,8 +18,8 @@ export const productLayers: readonly string[] = withLowerLayers("cli");
 
 /** Undefined for a file outside of the layers, such as the Makefile or `tests/support`. */
 export function layerOf(file: string): string | undefined {
-  if (/^features\/[^/]+\/drill[./]/.test(file)) return "drills";
-  if (/^features\/[^/]+\/lab\.ts$/.test(file)) return "lab";
+  if (file.startsWith("tests/drills/")) return "drills";
+  if (/^platform\/features\/[^/]+\/lab\.ts$/.test(file)) return "lab";
   return layerNames.find((layer) => file.startsWith(`${layer}/`));
 }
 

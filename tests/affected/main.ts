@@ -1,9 +1,9 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { parseArgs } from "node:util";
-import { messageOf } from "../../config/base/messageOf";
-import { outputOf, run } from "../../config/base/processes";
-import { root } from "../../config/base/root";
+import { messageOf } from "../../base/messageOf";
+import { outputOf, run } from "../../base/processes";
+import { root } from "../../base/root";
 import { BaseError, changesSince } from "./changes";
 import { reachIn } from "./reach";
 import { type Choice, choose } from "./selection";

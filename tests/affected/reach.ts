@@ -22,7 +22,7 @@ const namesPage = /\.md["'`]|["'`/]docs["'`/]/;
 const typeReport = "tools/package/report.js";
 
 const namesLayer = (text: string, layer: string): boolean =>
-  new RegExp(`(["'\`]|\\}/|\\.\\./)${layer}/|(root|Directory), "${layer}"`).test(text);
+  new RegExp(`(["'\`]|\\}/|\\.\\./)(tests/)?${layer}/|(root|Directory), "${layer}"`).test(text);
 
 /** The tests, the lab and the drills read files of the tree. The product reads none outside of its layers, except in `cli/schema`. */
 const isProduct = (file: string): boolean =>

@@ -15,7 +15,7 @@ function subjectOf(file: string): string {
   if (isTest(file)) return itself;
   if (isPage(file)) return pages;
   // The tests of other layers share the support files of a feature.
-  if (/^features\/[^/]+\/tests\//.test(file)) return everything;
+  if (/^platform\/features\/[^/]+\/tests\//.test(file)) return everything;
   return layerOf(file) ?? everything;
 }
 

@@ -4,7 +4,7 @@ import { type InstalledChart, charts, chartsByName } from "../../catalog";
 import type { ChartWorkload } from "../../catalog/chart";
 import { gatewayApi, gatewayApiVersion } from "../../catalog/gatewayApi";
 import { sizeValues } from "../../catalog/values";
-import { root } from "../../config/base/root";
+import { root } from "../../base/root";
 
 const installed: readonly InstalledChart[] = [
   ...Object.values(charts),

@@ -16,14 +16,14 @@ import { connectionError } from "../../cli/health/doctor/reachability";
 import {
   clientCertificate,
   type ClientCredentials,
-} from "../../components/certificates/clientCertificate";
-import { validFor } from "../../components/certificates/validity";
-import { vpsFirewallRules } from "../../components/machines/firewallRules";
-import { probeApiServer } from "../../components/gate/apiServer";
-import { takeFailedConnections } from "../../components/kubernetes/failedConnections";
-import { callTalos } from "../../components/gate/talosApi";
-import { Connection } from "../../components/kubernetes/connection";
-import { simulatedVariable } from "../../config/base/pulumi/simulatedRun";
+} from "../../components/shared/certificates/clientCertificate";
+import { validFor } from "../../components/shared/certificates/validity";
+import { vpsFirewallRules } from "../../components/talosNode/machines/firewallRules";
+import { probeApiServer } from "../../components/talosNode/gate/apiServer";
+import { takeFailedConnections } from "../../components/shared/kubernetes/failedConnections";
+import { callTalos } from "../../components/talosNode/gate/talosApi";
+import { Connection } from "../../components/shared/kubernetes/connection";
+import { simulatedVariable } from "../../config/run/simulatedRun";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { createFirewall } from "../../simulation/hetzner/firewalls";
 import type { FirewallRule } from "../../simulation/hetzner/objects";

@@ -1,9 +1,9 @@
 import { readdirSync, writeFileSync } from "node:fs";
 import { sinceOf, tailOf } from "../../cli/commands/app/logOptions";
 import { forTerminal } from "../../cli/commands/app/logs";
-import { ApiError } from "../../components/kubernetes/connection";
-import { type JsonObject, objectAt } from "../../config/base/json";
-import { run } from "../../config/base/processes";
+import { ApiError } from "../../components/shared/kubernetes/connection";
+import { type JsonObject, objectAt } from "../../base/json";
+import { run } from "../../base/processes";
 import {
   closeFakes,
   deployedProject,

@@ -1,8 +1,8 @@
 import { rmSync } from "node:fs";
 import path from "node:path";
-import * as scripts from "../../components/apps/backupScripts";
-import { ApiError } from "../../components/kubernetes/connection";
-import { type JsonObject, numberAt, objectAt } from "../../config/base/json";
+import * as scripts from "../../platform/apps/components/backupScripts";
+import { ApiError } from "../../components/shared/kubernetes/connection";
+import { type JsonObject, numberAt, objectAt } from "../../base/json";
 import { closeFakes, FakeCluster, fakeStackFile } from "../support/fakeCluster";
 import { backupCronJob, deployment, project, sections } from "./appProject";
 import { type BackupCluster, scriptOf, wiki } from "./backups/cluster";

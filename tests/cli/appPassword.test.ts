@@ -1,6 +1,6 @@
 import { firstLoginOf } from "../../cli/commands/app/password";
-import type { Json, JsonObject } from "../../config/base/json";
-import { features } from "../../features";
+import type { Json, JsonObject } from "../../base/json";
+import { features } from "../../platform/features";
 import { settingsWith } from "../support/plannedFeatures";
 
 const fromSecret = {

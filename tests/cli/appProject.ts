@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { ApiError } from "../../components/kubernetes/connection";
-import { objectAt, textAt, valueAt } from "../../config/base/json";
+import { ApiError } from "../../components/shared/kubernetes/connection";
+import { objectAt, textAt, valueAt } from "../../base/json";
 import type { FakeClusterOptions } from "../support/fakeCluster";
 import type { CommandInput } from "../support/runHybrid";
 import { BackupCluster, bucket, wiki } from "./backups/cluster";

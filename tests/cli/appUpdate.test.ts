@@ -3,9 +3,9 @@ import { outdatedReport } from "../../cli/commands/outdated/report";
 import { lookUp } from "../../cli/deploy/versions/lookUp";
 import { pinsOf } from "../../cli/deploy/versions/pins";
 import { withValues } from "../../cli/stack/project/stackEdit";
-import { imageNameOf } from "../../config/model/images/imageName";
-import { resolveApps } from "../../config/model/apps/resolve";
-import type { AppSettings } from "../../config/sections/app";
+import { imageNameOf } from "../../platform/apps/images/imageName";
+import { resolveApps } from "../../platform/apps/model/resolve";
+import type { AppSettings } from "../../platform/apps/section";
 
 /* The drill `app-update` runs the whole command. */
 

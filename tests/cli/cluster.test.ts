@@ -1,10 +1,10 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import type { StackContext } from "../../cli/stack/context";
 import { openContext } from "../../cli/stack/openContext";
-import { kubeconfigOf } from "../../components/certificates/kubeconfig";
-import { ApiError, UnreachableError } from "../../components/kubernetes/connection";
-import { clusterMarkPath } from "../../config/base/kubernetes/clusterMark";
-import { fieldManager } from "../../config/base/kubernetes/fieldManager";
+import { kubeconfigOf } from "../../components/shared/certificates/kubeconfig";
+import { ApiError, UnreachableError } from "../../components/shared/kubernetes/connection";
+import { clusterMarkPath } from "../../config/names/clusterMark";
+import { fieldManager } from "../../base/kubernetes/fieldManager";
 import { closeFakes, deployedProject, FakeCluster } from "../support/fakeCluster";
 import { stateText } from "../support/fakePulumi";
 import { type FakeMachine, fakeMachine } from "../support/runHybrid";

@@ -1,11 +1,7 @@
 import { stacksWithCluster } from "../../cli/stack/selectStack";
-import { ApiError } from "../../components/kubernetes/connection";
-import {
-  authorityConfigMap,
-  clusterMarkPath,
-  originOf,
-} from "../../config/base/kubernetes/clusterMark";
-import { packageDirectory } from "../../config/base/root";
+import { ApiError } from "../../components/shared/kubernetes/connection";
+import { authorityConfigMap, clusterMarkPath, originOf } from "../../config/names/clusterMark";
+import { packageDirectory } from "../../base/root";
 import { closeFakes, FakeCluster, fakeProject } from "../support/fakeCluster";
 import { fakeContext, fakeMachine } from "../support/runHybrid";
 

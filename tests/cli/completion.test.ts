@@ -4,9 +4,9 @@ import path from "node:path";
 import { commands } from "../../cli/commandLine/commands";
 import { completionsOf } from "../../cli/commands/completion/candidates";
 import { scripts } from "../../cli/commands/completion/scripts";
-import { run } from "../../config/base/processes";
-import { program } from "../../config/base/root";
-import { shellWord } from "../../config/base/shell";
+import { run } from "../../base/processes";
+import { program } from "../../base/root";
+import { shellWord } from "../../base/shell";
 import { hangSeconds } from "../support/hang";
 
 const project = mkdtempSync(path.join(tmpdir(), "completion-"));

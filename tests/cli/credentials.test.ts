@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse } from "yaml";
 import { filesFromState } from "../../cli/stack/cluster/fromState";
-import { program } from "../../config/base/root";
+import { program } from "../../base/root";
 import { closeFakes, FakeCluster, fakeProject, fakeStackFile } from "../support/fakeCluster";
 import { stateText } from "../support/fakePulumi";
 import { machineSecrets } from "../support/machineSecrets";

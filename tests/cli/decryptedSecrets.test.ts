@@ -1,5 +1,5 @@
 import { decryptedSecrets } from "../../cli/stack/decryptedSecrets";
-import { PassphraseCipher } from "../../config/base/secrets/passphraseCipher";
+import { PassphraseCipher } from "../../base/secrets/passphraseCipher";
 import { closeFakes, fakeProject } from "../support/fakeCluster";
 import { fakeContext, fakeMachine } from "../support/runHybrid";
 

@@ -30,11 +30,11 @@ import {
   resourceNameOf,
   type Resource,
 } from "../../cli/stack/state/resources";
-import { type ExportedState, parseState } from "../../config/base/pulumi/state";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
-import { root } from "../../config/base/root";
+import { type ExportedState, parseState } from "../../base/pulumi/state";
+import { resourceType } from "../../base/pulumi/resourceTypes";
+import { root } from "../../base/root";
 import { requiredPrivileges } from "../../config/model/nodes/proxmoxPrivileges";
-import { settingsSchema } from "../../config/sections/stackSchema";
+import { settingsSchema } from "../../platform/settings/schema";
 import { Faults } from "../../simulation/faults";
 import { imageIdOf } from "../../simulation/hetzner/catalogue";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";

@@ -1,6 +1,6 @@
 import { writeJournal } from "../../cli/backups/loss/journal";
-import type { StateResource } from "../../config/base/pulumi/state";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import type { StateResource } from "../../base/pulumi/state";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 import { dnsRelease } from "../support/dnsRelease";
 import { closeFakes } from "../support/fakeCluster";
 import { pulumiProgram, stateText } from "../support/fakePulumi";

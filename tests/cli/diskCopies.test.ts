@@ -1,7 +1,7 @@
-import type { JsonObject } from "../../config/base/json";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
-import { recordPath } from "../../config/base/pulumi/restoreRun";
-import type { StateResource } from "../../config/base/pulumi/state";
+import type { JsonObject } from "../../base/json";
+import { resourceType } from "../../base/pulumi/resourceTypes";
+import { recordPath } from "../../config/run/restoreRun";
+import type { StateResource } from "../../base/pulumi/state";
 import { csiDrivers } from "../../config/model/storage/volumeClasses";
 import { Faults } from "../../simulation/faults";
 import { reversedListsSetting } from "../../simulation/http/proxmox";

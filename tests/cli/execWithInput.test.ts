@@ -1,5 +1,5 @@
 import { execWithInput } from "../../cli/stack/cluster/execWithInput";
-import { run } from "../../config/base/processes";
+import { run } from "../../base/processes";
 
 const input = "SELECT 'é \\n %s $HOME';\n\n";
 

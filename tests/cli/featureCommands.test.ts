@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { stringify } from "yaml";
-import { ApiError } from "../../components/kubernetes/connection";
-import { textAt } from "../../config/base/json";
+import { ApiError } from "../../components/shared/kubernetes/connection";
+import { textAt } from "../../base/json";
 import { baseFiles, lsnAt, recoveredInstance, segmentFile } from "../support/barmanArchive";
 import { exampleInput } from "../support/examples";
 import { closeFakes, FakeCluster, fakeProject } from "../support/fakeCluster";

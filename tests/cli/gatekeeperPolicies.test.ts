@@ -1,7 +1,7 @@
 import type { Plan } from "../../cli/deploy/guard/plan";
 import { removeGatekeeperPolicies } from "../../cli/deploy/up/gatekeeperPolicies";
-import type { JsonObject } from "../../config/base/json";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import type { JsonObject } from "../../base/json";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 
 const ownedBy = (name: string, apiVersion?: string): JsonObject => ({
   metadata: { name, ownerReferences: apiVersion === undefined ? [] : [{ apiVersion }] },

@@ -6,7 +6,7 @@ import path from "node:path";
 import { exitCodes } from "../../cli/base/command/exitCodes";
 import { optionsOf, isCommand } from "../../cli/base/command/parser";
 import { commands } from "../../cli/commandLine/commands";
-import { packageDirectory } from "../../config/base/root";
+import { packageDirectory } from "../../base/root";
 import { type CommandResult, runHybrid } from "../support/runHybrid";
 
 /* Each command with `--stack lab`. No connection is opened and no name is resolved: the attempts are recorded. */

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { root } from "../../config/base/root";
+import { root } from "../../base/root";
 import { runOn } from "../support/otherMachine";
 
 const project = mkdtempSync(path.join(tmpdir(), "hybrid-mac-"));

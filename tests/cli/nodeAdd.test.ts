@@ -1,10 +1,14 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { eraseCode, type Hardware, mainboardOf } from "../../components/machines/own/hardware";
-import { machinePatch } from "../../components/talos/machine";
+import {
+  eraseCode,
+  type Hardware,
+  mainboardOf,
+} from "../../components/talosNode/machines/own/hardware";
+import { machinePatch } from "../../components/talosNode/machineConfig/machine";
 import type { MachineNode } from "../../config/model/nodes/topology";
-import { parseSettings } from "../../config/stackSettings";
+import { parseSettings } from "../../platform/stackFile/stackSettings";
 import { exampleText } from "../support/examples";
 import { content, disk, hardware, installed, photos, systemDisk } from "../support/hardware";
 import { runHybrid } from "../support/runHybrid";

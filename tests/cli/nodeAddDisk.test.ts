@@ -4,15 +4,15 @@ import path from "node:path";
 import { parse } from "protobufjs";
 import { parseAllDocuments } from "yaml";
 import { withKeys } from "../../cli/stack/project/stackEdit";
-import { callTalos } from "../../components/gate/talosApi";
+import { callTalos } from "../../components/talosNode/gate/talosApi";
 import {
   type Content,
   type Disk,
   eraseCode,
   momentCode,
-} from "../../components/machines/own/hardware";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
-import { parseSettings } from "../../config/stackSettings";
+} from "../../components/talosNode/machines/own/hardware";
+import { resourceType } from "../../base/pulumi/resourceTypes";
+import { parseSettings } from "../../platform/stackFile/stackSettings";
 import { exampleText } from "../support/examples";
 import { content, disk, hardware, installed, systemDisk } from "../support/hardware";
 import { machineSecrets } from "../support/machineSecrets";
@@ -20,7 +20,7 @@ import { type MachineInput, runHybrid } from "../support/runHybrid";
 
 /* The drill `talos-disks` runs the command against real Talos. */
 
-jest.mock("../../components/gate/talosApi");
+jest.mock("../../components/talosNode/gate/talosApi");
 
 const messages = parse(`
   syntax = "proto3";

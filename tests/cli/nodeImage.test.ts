@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 import { newestTalos } from "../../catalog/talosVersions";
 import { stateText } from "../support/fakePulumi";
 import { runHybrid } from "../support/runHybrid";

@@ -9,14 +9,14 @@ import { lookUp, realRegistries } from "../../cli/deploy/versions/lookUp";
 import { newestOf, releasesIn, successorsOf } from "../../cli/deploy/versions/newer";
 import { pinsOf } from "../../cli/deploy/versions/pins";
 import { contact } from "../../cli/deploy/versions/tagList";
-import { repositoryOf } from "../../config/model/images/imageName";
-import { resolveApps } from "../../config/model/apps/resolve";
-import { releaseOf } from "../../config/model/images/tags";
-import type { AppSettings } from "../../config/sections/app";
+import { repositoryOf } from "../../platform/apps/images/imageName";
+import { resolveApps } from "../../platform/apps/model/resolve";
+import { releaseOf } from "../../platform/apps/images/tags";
+import type { AppSettings } from "../../platform/apps/section";
 import { exampleText } from "../support/examples";
 import { runHybrid } from "../support/runHybrid";
 
-/* `drills/tests/outdated.test.ts` has a real registry. */
+/* `tests/drills/tests/outdated.test.ts` has a real registry. */
 
 it.each([
   ["1.9.0", "1.9.0 1.10.0 1.9.1 1.10 1 latest 1.11.0-rc1 1.12.0-alpine v1.13.0", "1.10.0", ""],

@@ -10,11 +10,11 @@ import {
   requireUnusedNamespace,
 } from "../../cli/commands/app/purge/refusals";
 import { extended } from "../../cli/stack/context";
-import { readsSecretsLabel } from "../../components/secrets/serviceSecret";
-import type { Json } from "../../config/base/json";
-import { parseState } from "../../config/base/pulumi/state";
-import { parseSettings } from "../../config/stackSettings";
-import { features } from "../../features";
+import { readsSecretsLabel } from "../../components/vault/secrets/serviceSecret";
+import type { Json } from "../../base/json";
+import { parseState } from "../../base/pulumi/state";
+import { parseSettings } from "../../platform/stackFile/stackSettings";
+import { features } from "../../platform/features";
 import { closeFakes, deployedProject, FakeCluster } from "../support/fakeCluster";
 import { recordedText } from "../support/recordedState";
 import { fakeContext, fakeMachine, runHybrid } from "../support/runHybrid";

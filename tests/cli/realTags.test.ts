@@ -1,5 +1,5 @@
 import { choose } from "../../cli/deploy/versions/choice";
-import { tagOf } from "../../config/base/versions";
+import { tagOf } from "../../base/versions";
 
 /*
  * Excerpts of the tags of forty widely used images. The expected answers are model-labelled. No registry was read.

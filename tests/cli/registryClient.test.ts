@@ -7,7 +7,7 @@ import { checksumOf } from "../../cli/base/files/checksum";
 import { RegistryClient } from "../../cli/base/http/registryClient";
 import { readImage } from "../../cli/base/http/registryImage";
 import { listTags } from "../../cli/deploy/versions/tagList";
-import { imageNameOf } from "../../config/model/images/imageName";
+import { imageNameOf } from "../../platform/apps/images/imageName";
 import { selfSigned } from "../../simulation/certificates";
 
 /* A registry without TLS, and three hosts with TLS. Each test gives them their answers. */

@@ -10,8 +10,8 @@ import {
 } from "node:fs";
 import path from "node:path";
 import { rewriteFile } from "../../cli/base/files/newFile";
-import { withTemporaryFolder } from "../../config/base/temporaryFolder";
-import { replaceFile } from "../../config/base/replaceFile";
+import { withTemporaryFolder } from "../../base/temporaryFolder";
+import { replaceFile } from "../../base/replaceFile";
 
 it.each(["600", "666"])("keeps the mode %s of a file, and the link to it", (mode) =>
   withTemporaryFolder("test", (folder) => {

@@ -2,10 +2,10 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
 import { generatedFiles } from "../../cli/schema/schemaFiles";
-import { stackSchemaOf } from "../../config/sections/stackSchema";
-import { type Json, objectAt, valueAt } from "../../config/base/json";
-import { root } from "../../config/base/root";
-import { features } from "../../features";
+import { stackSchemaOf } from "../../platform/settings/schema";
+import { type Json, objectAt, valueAt } from "../../base/json";
+import { root } from "../../base/root";
+import { features } from "../../platform/features";
 import { ledger, madeUpFeatures } from "../support/madeUpFeatures";
 
 const files = generatedFiles();

@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { screenWidth } from "../../cli/base/terminal/wrap";
-import { root } from "../../config/base/root";
+import { root } from "../../base/root";
 import { quotedScreens } from "../support/quotedScreens";
 
 /* The drill `newcomer` compares these files with the output of the real commands. */

@@ -1,8 +1,8 @@
 import { generateKeyPairSync, publicEncrypt } from "node:crypto";
 import { parseDocument } from "yaml";
-import type { JsonObject } from "../../config/base/json";
-import { PassphraseCipher } from "../../config/base/secrets/passphraseCipher";
-import { keyringOf, sealingKeysIn } from "../../config/base/secrets/sealingKeys";
+import type { JsonObject } from "../../base/json";
+import { PassphraseCipher } from "../../base/secrets/passphraseCipher";
+import { keyringOf, sealingKeysIn } from "../../base/secrets/sealingKeys";
 import { closeFakes, deployedProject, FakeCluster, fakeStackFile } from "../support/fakeCluster";
 import { runHybrid } from "../support/runHybrid";
 import { newSealingPair, type SealingPair } from "../support/sealingPairs";

@@ -1,6 +1,6 @@
 import { runEngine } from "../../cli/stack/state/runEngine";
-import { signatureKey } from "../../config/base/pulumi/engineValues";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { signatureKey } from "../../base/pulumi/engineValues";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 import { stateText } from "../support/fakePulumi";
 import { fakeMachine } from "../support/runHybrid";
 import { upContext } from "../support/upContext";

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { defaultVersions } from "../../catalog/images";
 import { ensureSnapshot } from "../../cli/deploy/up/snapshot";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 import { stateText } from "../support/fakePulumi";
 import { fakeMachine, hetznerAt } from "../support/runHybrid";
 import { settings } from "../support/settings";

@@ -5,10 +5,10 @@ import {
   revisionNotes,
 } from "../../cli/deploy/up/unrecorded";
 import { withRepeatedUpdates } from "../../cli/stack/state/stateEdits";
-import type { Call } from "../../components/kubernetes/connection";
-import type { Json, JsonObject } from "../../config/base/json";
-import type { StateResource } from "../../config/base/pulumi/state";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import type { Call } from "../../components/shared/kubernetes/connection";
+import type { Json, JsonObject } from "../../base/json";
+import type { StateResource } from "../../base/pulumi/state";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 
 /* `make drill NAME=cancelled-runs` runs the whole command. */
 

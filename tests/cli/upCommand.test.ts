@@ -1,9 +1,9 @@
 import { appendFileSync, writeFileSync } from "node:fs";
 import { skippable } from "../../cli/deploy/up/skippableChecks";
-import type { RunOptions } from "../../config/base/processes";
-import { factsVariable, type RunFact } from "../../config/base/pulumi/runFacts";
-import type { StateResource } from "../../config/base/pulumi/state";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import type { RunOptions } from "../../base/processes";
+import { factsVariable, type RunFact } from "../../config/run/runFacts";
+import type { StateResource } from "../../base/pulumi/state";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 import { migratesVariable } from "../../migrations/steps";
 import { exampleText } from "../support/examples";
 import { closeFakes, FakeCluster, fakeProject } from "../support/fakeCluster";

@@ -1,8 +1,8 @@
 import { refreshObjects } from "../../cli/deploy/up/refresh";
 import type { Unrecorded } from "../../cli/deploy/up/unrecorded";
 import { isRepeated } from "../../cli/stack/state/stateEdits";
-import type { ExportedState, StateResource } from "../../config/base/pulumi/state";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import type { ExportedState, StateResource } from "../../base/pulumi/state";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 import type { Settings } from "../../config/sections/settings";
 import { type FakeProgram, fakeMachine } from "../support/runHybrid";
 import { upContext } from "../support/upContext";

@@ -2,9 +2,9 @@ import { Progress } from "../../cli/base/terminal/progress";
 import type { Plan } from "../../cli/deploy/guard/plan";
 import { DeploymentWatch } from "../../cli/deploy/up/watch";
 import type { Administrator } from "../../cli/stack/cluster/openAdministrator";
-import type { Call } from "../../components/kubernetes/connection";
-import type { Json, JsonObject } from "../../config/base/json";
-import { emptyShareCode } from "../../config/model/apps/shareChecks";
+import type { Call } from "../../components/shared/kubernetes/connection";
+import type { Json, JsonObject } from "../../base/json";
+import { emptyShareCode } from "../../platform/apps/model/shareChecks";
 import { fakeContext } from "../support/runHybrid";
 
 const image = "ghcr.io/me/wiki:1.0.O";

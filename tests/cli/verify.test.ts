@@ -14,8 +14,8 @@ import { failed, notChecked } from "../../cli/health/verify/diagnosis";
 import { mtuOf } from "../../cli/health/verify/probes";
 import { reportText } from "../../cli/health/verify/report";
 import { Sandbox } from "../../cli/health/verify/sandbox";
-import type { Json } from "../../config/base/json";
-import { parseSettings } from "../../config/stackSettings";
+import type { Json } from "../../base/json";
+import { parseSettings } from "../../platform/stackFile/stackSettings";
 import { exampleText } from "../support/examples";
 import {
   closeFakes,

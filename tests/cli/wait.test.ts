@@ -1,5 +1,5 @@
 import { mayPass, NotYet, WaitTimeoutError } from "../../cli/base/wait";
-import { ApiError, UnreachableError } from "../../components/kubernetes/connection";
+import { ApiError, UnreachableError } from "../../components/shared/kubernetes/connection";
 import { fakeContext, fakeMachine } from "../support/runHybrid";
 
 const options = { what: "the pod", seconds: 100, fix: "hybrid status" };

@@ -1,5 +1,5 @@
 import { App, type ClusterSettings, HybridCluster, setMocks } from "../../api";
-import { allSecretKeys } from "../../config/base/secrets/coreSecrets";
+import { allSecretKeys } from "../../config/names/coreSecrets";
 import { allowancesIn } from "../../config/model/storage/allowanceQuota";
 import { exampleInput } from "../support/examples";
 import { ProgramGraph } from "../support/programGraph";

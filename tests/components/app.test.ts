@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
-import { App } from "../../components/app";
+import { App } from "../../platform/apps/components/app";
 import { coreNamespaces } from "../../config/model/cluster/installedParts";
-import type { AppSettings } from "../../config/sections/app";
-import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/base/json";
+import type { AppSettings } from "../../platform/apps/section";
+import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../base/json";
 import { everything, recordGraph } from "../support/programGraph";
 import { backupServerFor } from "../support/backupServer";
 import { record } from "../support/record";

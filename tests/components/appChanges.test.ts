@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
-import { appsInState } from "../../components/apps/deployedApps";
-import type { AppSettings } from "../../config/sections/app";
-import { type Json, objectsAt, textAt } from "../../config/base/json";
-import { dataWarnings, volumeProblems } from "../../config/deployed/apps/changes";
-import { completeAppIn } from "../../config/model/apps/apps";
+import { appsInState } from "../../platform/apps/components/deployedApps";
+import type { AppSettings } from "../../platform/apps/section";
+import { type Json, objectsAt, textAt } from "../../base/json";
+import { dataWarnings, volumeProblems } from "../../platform/apps/deployed/changes";
+import { completeAppIn } from "../../platform/apps/model/apps";
 import { recordedFile } from "../support/recordedState";
 
 const state = JSON.parse(readFileSync(recordedFile("3ec78f5-apps", "state.json"), "utf8")) as Json;

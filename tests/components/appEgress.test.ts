@@ -1,10 +1,14 @@
 import * as pulumi from "@pulumi/pulumi";
-import { App } from "../../components/app";
-import { guardApps } from "../../components/apps/guard";
-import { inferenceLabels, inferenceNamespace, proxyPort } from "../../components/inference/names";
-import { publicRoute } from "../../components/apps/publicRoute";
-import type { AppInput } from "../../config/sections/app";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/json";
+import { App } from "../../platform/apps/components/app";
+import { guardApps } from "../../platform/apps/components/guard";
+import {
+  inferenceLabels,
+  inferenceNamespace,
+  proxyPort,
+} from "../../components/gpuInference/names";
+import { publicRoute } from "../../platform/apps/components/publicRoute";
+import type { AppInput } from "../../platform/apps/section";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../base/json";
 import type { Settings } from "../../config/sections/settings";
 import { validate } from "../../platform/settings/validate";
 import { CiliumPolicies, type Pod } from "../support/ciliumPolicies";

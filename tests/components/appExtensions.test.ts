@@ -1,10 +1,10 @@
 import { z } from "zod";
-import { App } from "../../components/app";
+import { App } from "../../platform/apps/components/app";
 import { memoryOfApps } from "../support/appMemory";
-import type { AppExtension } from "../../config/model/features/plan";
-import type { Feature } from "../../config/model/features/feature";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/json";
-import type { App as CompleteApp } from "../../config/model/apps/apps";
+import type { AppExtension } from "../../config/model/plans/plan";
+import type { Feature } from "../../platform/plans/feature";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../base/json";
+import type { App as CompleteApp } from "../../platform/apps/model/apps";
 import { featureWith, problemsWith, settingsWith } from "../support/plannedFeatures";
 import { record } from "../support/record";
 

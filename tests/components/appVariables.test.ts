@@ -1,11 +1,15 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { App } from "../../components/app";
-import { textsInState } from "../../components/apps/deployedApps";
-import { dollarWarnings, escapeDollars, textsOfPod } from "../../components/apps/expansion";
-import { guardApps } from "../../components/apps/guard";
-import type { AppSettings } from "../../config/sections/app";
-import { type JsonObject, objectAt, objectsAt } from "../../config/base/json";
-import { completeAppIn } from "../../config/model/apps/apps";
+import { App } from "../../platform/apps/components/app";
+import { textsInState } from "../../platform/apps/components/deployedApps";
+import {
+  dollarWarnings,
+  escapeDollars,
+  textsOfPod,
+} from "../../platform/apps/components/expansion";
+import { guardApps } from "../../platform/apps/components/guard";
+import type { AppSettings } from "../../platform/apps/section";
+import { type JsonObject, objectAt, objectsAt } from "../../base/json";
+import { completeAppIn } from "../../platform/apps/model/apps";
 import { validate } from "../../platform/settings/validate";
 import { expandVariables } from "../support/expansion";
 import fc from "../support/properties";

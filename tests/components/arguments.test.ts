@@ -16,8 +16,8 @@ import {
   Vault,
 } from "../../api";
 import { charts } from "../../catalog";
-import { allSecretKeys } from "../../config/base/secrets/coreSecrets";
-import { valueAt } from "../../config/base/values";
+import { allSecretKeys } from "../../config/names/coreSecrets";
+import { valueAt } from "../../base/values";
 import { engineConfig, type Sections } from "../support/featureExamples";
 import { recordRequests } from "../support/recordProgram";
 import { settingsInput } from "../support/settings";

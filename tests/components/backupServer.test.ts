@@ -1,18 +1,18 @@
 import { execFileSync } from "node:child_process";
 import { images } from "../../catalog/images";
-import { App } from "../../components/app";
+import { App } from "../../platform/apps/components/app";
 import {
   clientCredentials,
   credentialFunctions,
   htpasswdLine,
-} from "../../components/backup/credentials";
-import { backupLabel } from "../../components/backup/names";
-import type { AppInput } from "../../config/sections/app";
+} from "../../platform/backups/components/credentials";
+import { backupLabel } from "../../platform/backups/components/names";
+import type { AppInput } from "../../platform/apps/section";
 import { withBackupSettings } from "../../config/model/backups/destination";
-import { maintenanceCron } from "../../config/model/backups/server";
-import { appServices } from "../../config/checks/applications/services";
-import { type JsonObject, textAt, valueAt } from "../../config/base/json";
-import { isOlder, tagOf } from "../../config/base/versions";
+import { maintenanceCron } from "../../platform/backups/model/server";
+import { appServices } from "../../platform/apps/checks/services";
+import { type JsonObject, textAt, valueAt } from "../../base/json";
+import { isOlder, tagOf } from "../../base/versions";
 import { CiliumPolicies } from "../support/ciliumPolicies";
 import { everything, recordGraph } from "../support/programGraph";
 import { backupServerFor } from "../support/backupServer";

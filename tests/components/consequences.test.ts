@@ -1,13 +1,16 @@
-import { appsInState, textsInState } from "../../components/apps/deployedApps";
-import { identityWarnings, skippedBackupWarnings } from "../../components/apps/lastingEdits";
-import { resolvedAppsOf } from "../../config/model/apps/resolved";
+import { appsInState, textsInState } from "../../platform/apps/components/deployedApps";
+import {
+  identityWarnings,
+  skippedBackupWarnings,
+} from "../../platform/apps/components/lastingEdits";
+import { resolvedAppsOf } from "../../platform/apps/model/resolved";
 import { backupWarnings } from "../../config/deployed/changes/backupChanges";
 import { exposedKeyWarnings } from "../../migrations/state/exposedKey";
-import { type Json, type JsonObject, objectsAt, textAt } from "../../config/base/json";
-import { dataWarnings } from "../../config/deployed/apps/changes";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../base/json";
+import { dataWarnings } from "../../platform/apps/deployed/changes";
 import type { Settings } from "../../config/sections/settings";
-import { parseSettings } from "../../config/stackSettings";
-import { features } from "../../features";
+import { parseSettings } from "../../platform/stackFile/stackSettings";
+import { features } from "../../platform/features";
 import { type Document, parseDocument, type YAMLSeq } from "yaml";
 import { recordedText } from "../support/recordedState";
 

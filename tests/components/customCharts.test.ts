@@ -1,15 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
 import { charts } from "../../catalog";
-import { createGpuStack } from "../../components/inference/gpuStack";
-import { type CustomContext, runCustom } from "../../components/stack/custom";
-import { allSecretKeys } from "../../config/base/secrets/coreSecrets";
-import { valueAt } from "../../config/base/values";
+import { createGpuStack } from "../../components/gpuInference/gpuStack";
+import { type CustomContext, runCustom } from "../../platform/stages/custom";
+import { allSecretKeys } from "../../config/names/coreSecrets";
+import { valueAt } from "../../base/values";
 import { engineConfig } from "../support/featureExamples";
 import { generatedNames, providerMocks } from "../support/generatedSecrets";
 import { type RecordedRun, recordProgram } from "../support/recordProgram";
 import { settingsInput } from "../support/settings";
 
-jest.mock("../../components/stack/custom");
+jest.mock("../../platform/stages/custom");
 
 /** As docs/pulumi/custom-code.md gives the GPU to an own pod. */
 function installGpuStack(_directory: string, { inCluster }: CustomContext): object {

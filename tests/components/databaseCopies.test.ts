@@ -13,15 +13,15 @@ import {
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
-import { backupJob, restoreJob } from "../../components/apps/volumeBackup";
-import { type AppInput, appSchema } from "../../config/sections/app";
-import { databaseServersOf } from "../../config/model/backups/databaseServers";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/json";
-import { scriptFile } from "../../config/base/kubernetes/scriptFile";
-import { completeAppIn } from "../../config/model/apps/apps";
-import { root } from "../../config/base/root";
+import { backupJob, restoreJob } from "../../platform/apps/components/volumeBackup";
+import { type AppInput, appSchema } from "../../platform/apps/section";
+import { databaseServersOf } from "../../platform/backups/model/databaseServers";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../base/json";
+import { scriptFile } from "../../base/kubernetes/scriptFile";
+import { completeAppIn } from "../../platform/apps/model/apps";
+import { root } from "../../base/root";
 import { validate } from "../../platform/settings/validate";
-import { features } from "../../features";
+import { features } from "../../platform/features";
 import { packViolations } from "../features/packViolations";
 import { CiliumPolicies } from "../support/ciliumPolicies";
 import { recordStack } from "../support/featureExamples";
@@ -294,7 +294,7 @@ describe("databaseCopy.sh without a server", () => {
     mkdirSync(copies);
     for (const file of ["global/pg_control", "pg_wal/01", "PG_VERSION", "postmaster.pid"])
       writeFileSync(`${live}/${file}`, "18");
-    const script = scriptFile(`${root}/components/apps`, "databaseCopy.sh", {
+    const script = scriptFile(`${root}/platform/apps/components`, "databaseCopy.sh", {
       COPIES: copies,
       LIMIT_SECONDS: hangSeconds,
       NEEDS_DATA: String(needsData),

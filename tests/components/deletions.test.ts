@@ -1,13 +1,13 @@
-import { scopeOf } from "../../components/deletions/engineScope";
+import { scopeOf } from "../../components/hybridCluster/deletions/engineScope";
 import {
   authUrnOf,
   Comparison,
   type Declared,
   type Deployed,
   keyOf,
-} from "../../components/deletions/findings";
-import type { JsonObject } from "../../config/base/json";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+} from "../../components/hybridCluster/deletions/findings";
+import type { JsonObject } from "../../base/json";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 
 const urnOf = (name: string, ...types: readonly string[]): string =>
   `urn:pulumi:main::own::${types.join("$")}::${name}`;

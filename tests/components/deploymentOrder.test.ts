@@ -1,4 +1,4 @@
-import { valueAt } from "../../config/base/json";
+import { valueAt } from "../../base/json";
 import { unsealKeyAnnotation } from "../../config/deployed/changes/unsealKey";
 import { everything, type ProgramGraph, recordGraph } from "../support/programGraph";
 import type { Request } from "../support/recordProgram";

@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { createProgram } from "../../program";
-import { isList, isObject, type Json } from "../../config/base/json";
-import { withoutEmptyValues } from "../../config/base/kubernetes/emptyValues";
-import { features } from "../../features";
+import { isList, isObject, type Json } from "../../base/json";
+import { withoutEmptyValues } from "../../base/kubernetes/emptyValues";
+import { features } from "../../platform/features";
 import { exampleText } from "../support/examples";
 import { renderStack } from "../support/renderStack";
 import { stacks } from "../tools/scripts/stacks";

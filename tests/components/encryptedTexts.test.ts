@@ -2,13 +2,13 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import { markEncryptedTexts } from "../../components/apps/encryptedTexts";
-import { escapeDollars } from "../../components/apps/expansion";
-import { derivedFrom } from "../../components/kubernetes/encryptedInputs";
-import { removeKubeconfigs } from "../../components/kubernetes/leftKubeconfigs";
-import { dummySetting, noteEncrypted } from "../../config/base/secrets/encryptedValues";
-import { valueAt } from "../../config/base/values";
-import { noteOtherSecrets } from "../../config/file/encryptedSettings";
+import { markEncryptedTexts } from "../../platform/apps/components/encryptedTexts";
+import { escapeDollars } from "../../platform/apps/components/expansion";
+import { derivedFrom } from "../../components/shared/kubernetes/encryptedInputs";
+import { removeKubeconfigs } from "../../components/shared/kubernetes/leftKubeconfigs";
+import { dummySetting, noteEncrypted } from "../../base/secrets/encryptedValues";
+import { valueAt } from "../../base/values";
+import { noteOtherSecrets } from "../../platform/stackFile/encryptedSettings";
 import { encryptionChange } from "../../config/model/storage/diskEncryption";
 
 const isSecret = async (input: unknown): Promise<boolean> =>

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type * as k8s from "@pulumi/kubernetes";
-import { snapshotStatement } from "../../components/etcd/snapshots";
-import { machinePatch } from "../../components/talos/machine";
+import { snapshotStatement } from "../../components/hybridCluster/etcdSnapshots/snapshots";
+import { machinePatch } from "../../components/talosNode/machineConfig/machine";
 import type { Recorded } from "../support/record";
 import { settings } from "../support/settings";
 import { recipients, snapshotSettings, recordSnapshots } from "./etcd/recordedSnapshots";

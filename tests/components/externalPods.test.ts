@@ -1,5 +1,5 @@
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/json";
-import { features } from "../../features";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../base/json";
+import { features } from "../../platform/features";
 import { packViolations } from "../features/packViolations";
 import { CiliumPolicies, type Pod } from "../support/ciliumPolicies";
 import { exampleInput } from "../support/examples";

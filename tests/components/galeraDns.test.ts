@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { defaultVersions } from "../../catalog/images";
 import { charts } from "../../catalog";
-import { livenessCommand } from "../../components/dns/galera/liveness";
-import { networkPolicies } from "../../components/dns/networkPolicies";
+import { livenessCommand } from "../../components/galeraDns/galera/liveness";
+import { networkPolicies } from "../../components/galeraDns/networkPolicies";
 import type { Recorded } from "../support/record";
 import { prodNodes, settings, vpsNode } from "../support/settings";
 import { opened, recordDns } from "./dns/recordedDns";

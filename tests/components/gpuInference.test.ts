@@ -1,4 +1,4 @@
-import { type JsonObject, objectsAt, textAt, valueAt } from "../../config/base/json";
+import { type JsonObject, objectsAt, textAt, valueAt } from "../../base/json";
 import type { Recorded } from "../support/record";
 import { models, recordInference } from "./inference/recordedInference";
 

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
 import { defaultVersions } from "../../catalog/images";
 import { HybridCluster } from "../../components/hybridCluster";
-import { PersistentAuth } from "../../components/cluster/persistentAuth";
+import { PersistentAuth } from "../../components/hybridCluster/persistentAuth";
 import type { Settings } from "../../config/sections/settings";
 import { authorityEnd, machineSecrets } from "../support/machineSecrets";
 import { record, type Recorded } from "../support/record";

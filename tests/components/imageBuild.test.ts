@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { awaitImageBuild } from "../../components/machines/imageBuild";
+import { awaitImageBuild } from "../../components/talosNode/machines/imageBuild";
 import { record } from "../support/record";
 
 const timeoutError =

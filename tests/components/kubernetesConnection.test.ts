@@ -6,9 +6,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { TLSSocket } from "node:tls";
 import { stringify } from "yaml";
-import { Connection } from "../../components/kubernetes/connection";
-import type { Json } from "../../config/base/json";
-import { messageOf } from "../../config/base/messageOf";
+import { Connection } from "../../components/shared/kubernetes/connection";
+import type { Json } from "../../base/json";
+import { messageOf } from "../../base/messageOf";
 import { certificateAuthority } from "../support/controlPlanes";
 
 const directory = mkdtempSync(path.join(tmpdir(), "hybrid kubeconfig "));

@@ -1,5 +1,5 @@
-import type { EtcdMembersResult } from "../../components/gate/etcdMembers";
-import { leavingMemberProblems } from "../../components/guards/leavingMembers";
+import type { EtcdMembersResult } from "../../components/talosNode/gate/etcdMembers";
+import { leavingMemberProblems } from "../../components/hybridCluster/guards/leavingMembers";
 
 const node = (name: string) => ({ name, address: `address-of-${name}` });
 const members = (...names: readonly string[]): EtcdMembersResult => ({

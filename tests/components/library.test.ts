@@ -12,10 +12,10 @@ import {
   TalosNode,
   Vault,
 } from "../../api";
-import { publicRoute } from "../../components/apps/publicRoute";
+import { publicRoute } from "../../platform/apps/components/publicRoute";
 import { removalFix, secretFix, settingFix } from "../../config/problems/fix";
 import { worded, wordForCode } from "../../config/problems/wording";
-import { allSecretKeys } from "../../config/base/secrets/coreSecrets";
+import { allSecretKeys } from "../../config/names/coreSecrets";
 import { exampleInput } from "../support/examples";
 import { recordRequests } from "../support/recordProgram";
 import { prodNodes, settingsInput } from "../support/settings";

@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 import { hybridStack } from "../../api";
-import { type JsonObject, objectsAt } from "../../config/base/json";
+import { type JsonObject, objectsAt } from "../../base/json";
 import { CiliumPolicies } from "../support/ciliumPolicies";
 import { completeNames, completeText } from "../support/examples";
 import { renderStack } from "../support/renderStack";

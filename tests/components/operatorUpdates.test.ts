@@ -1,6 +1,6 @@
-import type { Call } from "../../components/kubernetes/connection";
-import { untilApplied } from "../../components/kubernetes/operatorUpdates";
-import type { Json, JsonObject } from "../../config/base/json";
+import type { Call } from "../../components/shared/kubernetes/connection";
+import { untilApplied } from "../../components/shared/kubernetes/operatorUpdates";
+import type { Json, JsonObject } from "../../base/json";
 
 let mockSeconds = 0;
 jest.mock("node:timers/promises", () => ({

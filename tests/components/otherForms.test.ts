@@ -1,5 +1,5 @@
-import { App } from "../../components/app";
-import type { WrittenApp } from "../../config/sections/app";
+import { App } from "../../platform/apps/components/app";
+import type { WrittenApp } from "../../platform/apps/section";
 import { appForms } from "../config/otherForms";
 import { record } from "../support/record";
 import { settings } from "../support/settings";

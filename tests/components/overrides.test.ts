@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { touchedByValues } from "../../components/overrides/compare";
+import { touchedByValues } from "../../components/shared/overrides/compare";
 import { noteDecrypted } from "../../config/problems/decrypted";
 
 const effects = (ours: object, override: object): readonly string[] =>

@@ -1,9 +1,9 @@
 import { parseAllDocuments } from "yaml";
 import { nodeConfiguration } from "../../cli/deploy/render/nodeConfiguration";
-import { patchedValues } from "../../components/overrides/report";
-import { identityOf } from "../../components/overrides/talosMerge";
-import { nodeDocuments } from "../../components/talos/machineDocuments";
-import { isRecord } from "../../config/base/values";
+import { patchedValues } from "../../components/shared/overrides/report";
+import { identityOf } from "../../components/shared/overrides/talosMerge";
+import { nodeDocuments } from "../../components/talosNode/machineConfig/machineDocuments";
+import { isRecord } from "../../base/values";
 import { clusterMtu } from "../../config/model/network/mtuChain";
 import { generatorContract } from "../../config/model/nodes/talosLibrary";
 import type { Settings } from "../../config/sections/settings";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { databaseAccounts } from "../../components/dns/credentials";
-import { PersistentAuth } from "../../components/cluster/persistentAuth";
+import { databaseAccounts } from "../../components/galeraDns/credentials";
+import { PersistentAuth } from "../../components/hybridCluster/persistentAuth";
 import { machineSecrets } from "../support/machineSecrets";
 import { record, type Recorded } from "../support/record";
 

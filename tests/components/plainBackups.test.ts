@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { updatesOf } from "../../cli/deploy/up/updateBackups";
-import { appChanges, hasNewImage } from "../../components/protection/backups";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { appChanges, hasNewImage } from "../../platform/backups/components/beforeUpdates";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 
 const [deployment, cronJob] = ["kubernetes:apps/v1:Deployment", "kubernetes:batch/v1:CronJob"];
 const metadata = { name: "wiki", namespace: "wiki" };

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { stringify } from "yaml";
-import { parseSettings } from "../../config/stackSettings";
+import { parseSettings } from "../../platform/stackFile/stackSettings";
 import { Search } from "../support/secretsSearch";
 import type { Value } from "../../simulation/plugins/values";
 import { renderedFiles } from "../../cli/deploy/render/renderedFiles";

@@ -1,6 +1,6 @@
 import { renderedFiles } from "../../cli/deploy/render/renderedFiles";
-import { allSecretKeys } from "../../config/base/secrets/coreSecrets";
-import { valueAt } from "../../config/base/values";
+import { allSecretKeys } from "../../config/names/coreSecrets";
+import { valueAt } from "../../base/values";
 import { rulesConfiguration } from "../../policies/engine/stackConfiguration";
 import { secret } from "../../simulation/plugins/values";
 import { engineConfig, type Sections } from "../support/featureExamples";

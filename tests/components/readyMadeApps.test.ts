@@ -1,9 +1,9 @@
-import { App } from "../../components/app";
-import { registryCredentials } from "../../components/apps/registry";
-import { registryMirrors } from "../../components/talos/registries";
-import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/base/json";
+import { App } from "../../platform/apps/components/app";
+import { registryCredentials } from "../../platform/apps/components/registry";
+import { registryMirrors } from "../../components/talosNode/machineConfig/registries";
+import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../base/json";
 import { nodeMirrors } from "../../config/model/nodes/mirrors";
-import { settingsSchema } from "../../config/sections/stackSchema";
+import { settingsSchema } from "../../platform/settings/schema";
 import { validate } from "../../platform/settings/validate";
 import { record } from "../support/record";
 import { settingsInput } from "../support/settings";

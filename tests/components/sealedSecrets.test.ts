@@ -1,8 +1,11 @@
 import { X509Certificate } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
-import { createSealedSecrets } from "../../components/secrets/sealedSecrets";
-import { deployedSealing, sealingKeyProblems } from "../../components/secrets/sealingKeyProblems";
-import { type Json, textAt } from "../../config/base/json";
+import { createSealedSecrets } from "../../components/vault/secrets/sealedSecrets";
+import {
+  deployedSealing,
+  sealingKeyProblems,
+} from "../../components/vault/secrets/sealingKeyProblems";
+import { type Json, textAt } from "../../base/json";
 import { type Recorded, record, unwrapSecret } from "../support/record";
 import { newSealingPair, type SealingPair } from "../support/sealingPairs";
 

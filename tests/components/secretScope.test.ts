@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { parseDocument, type YAMLSeq } from "yaml";
-import { type JsonObject, objectAt, templateText, textAt } from "../../config/base/json";
-import { features } from "../../features";
+import { type JsonObject, objectAt, templateText, textAt } from "../../base/json";
+import { features } from "../../platform/features";
 import { configOf, dummySetting, dummyStackFile } from "../../simulation/engine/dummyStack";
 import { completeNames, completeText } from "../support/examples";
 import { stackMocks } from "../support/featureExamples";

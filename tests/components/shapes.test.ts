@@ -1,10 +1,10 @@
 import { parse, parseAllDocuments } from "yaml";
 import { renderedFiles } from "../../cli/deploy/render/renderedFiles";
-import { vendorProviders } from "../../components/machines/vendorProviders";
-import { isList, isObject, type Json, valueAt } from "../../config/base/json";
-import { siteLabelKey } from "../../config/base/kubernetes/siteLabel";
+import { vendorProviders } from "../../components/talosNode/machines/vendorProviders";
+import { isList, isObject, type Json, valueAt } from "../../base/json";
+import { siteLabelKey } from "../../config/names/siteLabel";
 import { validate } from "../../platform/settings/validate";
-import { features } from "../../features";
+import { features } from "../../platform/features";
 import { exampleSections, recordStack, type Sections } from "../support/featureExamples";
 import { everything, ProgramGraph } from "../support/programGraph";
 import { homeNode, merged, prodNodes, settingsInput, vpsNode } from "../support/settings";

@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { checkPaths, shareSteps } from "../../components/apps/shareChecks";
-import { run } from "../../config/base/processes";
-import type { App } from "../../config/model/apps/apps";
-import { consentKey, emptyShareCode } from "../../config/model/apps/shareChecks";
+import { checkPaths, shareSteps } from "../../platform/apps/components/shareChecks";
+import { run } from "../../base/processes";
+import type { App } from "../../platform/apps/model/apps";
+import { consentKey, emptyShareCode } from "../../platform/apps/model/shareChecks";
 import { savedClaimName } from "../../config/model/storage/sharedVolume";
 
 /* The script of the check with BusyBox. The drill `shares` runs it on a real node. */

@@ -1,6 +1,6 @@
 import { parse } from "yaml";
 import { renderedFiles } from "../../cli/deploy/render/renderedFiles";
-import { type Json, objectAt, textAt, valueAt } from "../../config/base/json";
+import { type Json, objectAt, textAt, valueAt } from "../../base/json";
 import { ProgramGraph, recordGraph } from "../support/programGraph";
 import { settings } from "../support/settings";
 

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { PersistentAuth } from "../../components/cluster/persistentAuth";
+import type { PersistentAuth } from "../../components/hybridCluster/persistentAuth";
 import type { HybridCluster } from "../../components/hybridCluster";
 import type { Settings } from "../../config/sections/settings";
 import { Earlier } from "./platform/recordings";

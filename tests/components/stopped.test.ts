@@ -3,15 +3,15 @@ import { Workloads } from "../../cli/backups/data/workloads";
 import { plannedPlacement } from "../../cli/commands/map/plannedPlacement";
 import { registry } from "../../cli/health/verify/checks/registry";
 import { hostnamesOf } from "../../cli/health/verify/hostnames";
-import { rejectSuspendedByRestore } from "../../components/apps/deploymentHooks";
-import type { Call, Connection } from "../../components/kubernetes/connection";
-import { restoringAnnotation } from "../../config/model/apps/stopped";
+import { rejectSuspendedByRestore } from "../../platform/apps/components/deploymentHooks";
+import type { Call, Connection } from "../../components/shared/kubernetes/connection";
+import { restoringAnnotation } from "../../platform/apps/model/stopped";
 import { memoryOfApps } from "../support/appMemory";
-import { type JsonObject, objectAt, textAt, valueAt } from "../../config/base/json";
+import { type JsonObject, objectAt, textAt, valueAt } from "../../base/json";
 import { gatewayName } from "../../config/model/network/gatewayListeners";
 import { validate } from "../../platform/settings/validate";
-import { features } from "../../features";
-import { probedHostnames } from "../../features/monitoring/collection/collection";
+import { features } from "../../platform/features";
+import { probedHostnames } from "../../platform/features/monitoring/collection/collection";
 import {
   app,
   login,
@@ -19,7 +19,7 @@ import {
   ofKind,
   sectionsWith,
   settingsWith,
-} from "../../features/serverless/tests/stack";
+} from "../../platform/features/serverless/tests/stack";
 import { closeFakes, deployedProject, FakeCluster } from "../support/fakeCluster";
 import { fakeContext } from "../support/runHybrid";
 

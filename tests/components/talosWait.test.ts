@@ -1,8 +1,8 @@
 import { createServer } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import { clientCertificate } from "../../components/certificates/clientCertificate";
-import { validFor } from "../../components/certificates/validity";
-import { reportWait, type TalosRequest } from "../../components/machines/talosWait";
+import { clientCertificate } from "../../components/shared/certificates/clientCertificate";
+import { validFor } from "../../components/shared/certificates/validity";
+import { reportWait, type TalosRequest } from "../../components/talosNode/machines/talosWait";
 import type { MachineOperations } from "../../simulation/machineApi/operations";
 import { listen, type Listener, serveMachineApi } from "../../simulation/machineApi/server";
 import { certificateAuthority, ed25519, tls } from "../support/controlPlanes";

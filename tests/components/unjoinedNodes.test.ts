@@ -2,12 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { hybridStack } from "../../api";
-import { textAt } from "../../config/base/json";
-import {
-  journalName,
-  restoreVariable,
-  unjoinedVariable,
-} from "../../config/base/pulumi/restoreRun";
+import { textAt } from "../../base/json";
+import { journalName, restoreVariable, unjoinedVariable } from "../../config/run/restoreRun";
 import { exampleText } from "../support/examples";
 import { renderStack } from "../support/renderStack";
 

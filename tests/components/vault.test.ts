@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { inferenceNamespace } from "../../components/inference/names";
+import { inferenceNamespace } from "../../components/gpuInference/names";
 import { snapshotSummary } from "../../components/vault/snapshots";
 import { holdsCredential } from "../../policies/read/literalCredentials";
 import type { Recorded } from "../support/record";

@@ -1,8 +1,8 @@
 import { hybridStack } from "../../api";
-import { objectAt, objectsAt, textAt } from "../../config/base/json";
-import { completeAppIn } from "../../config/model/apps/apps";
+import { objectAt, objectsAt, textAt } from "../../base/json";
+import { completeAppIn } from "../../platform/apps/model/apps";
 import { validate } from "../../platform/settings/validate";
-import { features } from "../../features";
+import { features } from "../../platform/features";
 import { completeNames, completeText, exampleInput } from "../support/examples";
 import { renderStack } from "../support/renderStack";
 import { settings as settingsWith } from "../support/settings";

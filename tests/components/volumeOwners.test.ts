@@ -1,6 +1,6 @@
-import { ownerSteps } from "../../components/apps/volumeOwners";
-import { resolveApp } from "../../config/model/apps/resolve";
-import { appSchema } from "../../config/sections/app";
+import { ownerSteps } from "../../platform/apps/components/volumeOwners";
+import { resolveApp } from "../../platform/apps/model/resolve";
+import { appSchema } from "../../platform/apps/section";
 import { settings } from "../support/settings";
 
 it("an application that sets its owners gets no step for them", () => {

@@ -1,14 +1,14 @@
 import * as pulumi from "@pulumi/pulumi";
 import { offeredExemption } from "../../config/problems/exemption";
-import { restoreVariable } from "../../config/base/pulumi/restoreRun";
+import { restoreVariable } from "../../config/run/restoreRun";
 import { copyProblems as problemsOfCopy } from "../../config/copiedSettings";
 import { warn } from "../../config/problems/wording";
-import { parseStackFile } from "../../config/file/stackText";
+import { parseStackFile } from "../../platform/stackFile/stackText";
 import { platformWith, validate } from "../../platform/settings/validate";
-import { features } from "../../features";
+import { features } from "../../platform/features";
 import { completeNames, completeText, exampleNames, exampleText } from "../support/examples";
 import type { Settings } from "../../config/sections/settings";
-import { featureListOf } from "../../config/model/apps/inCode";
+import { featureListOf } from "../../platform/apps/model/inCode";
 
 const copyProblems = (settings: Settings) =>
   problemsOfCopy(settings, platformWith(featureListOf(settings)));

@@ -2,9 +2,9 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
 import { StackDocument } from "../../cli/commands/init/stackDocument";
-import { root } from "../../config/base/root";
+import { root } from "../../base/root";
 import { validate } from "../../platform/settings/validate";
-import { features } from "../../features";
+import { features } from "../../platform/features";
 
 const textOf = (name: string): string => readFileSync(path.join(root, "docs", name), "utf8");
 const page = textOf("start/shapes.md");

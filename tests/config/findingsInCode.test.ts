@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type ClusterSettings, validatedSettings } from "../../config/settingsInCode";
-import { recoveryVariable } from "../../config/base/pulumi/recoveryRun";
-import { exportedResources } from "../../config/base/pulumi/stackState";
+import { recoveryVariable } from "../../config/run/recoveryRun";
+import { exportedResources } from "../../base/pulumi/stackState";
 import { settingsInput } from "../support/settings";
 import { noPlatform } from "../../config/platform";
 
-jest.mock("../../config/base/pulumi/stackState", () => ({ exportedResources: jest.fn() }));
+jest.mock("../../base/pulumi/stackState", () => ({ exportedResources: jest.fn() }));
 
 it("refuses a finding in settings in code, also if it is deployed, and only warns in a repair", async () => {
   await pulumi.runtime.setMocks({ newResource: () => ({ id: "", state: {} }), call: () => ({}) });

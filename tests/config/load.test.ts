@@ -4,7 +4,7 @@ import path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { ConfigError } from "../../config/problems/configError";
 import { newestTalos } from "../../catalog/talosVersions";
-import { loadConfig } from "../../config/load";
+import { loadConfig } from "../../platform/stackFile/load";
 import { findingLines, pathFinding } from "../../config/problems/finding";
 import { prodNodes, settings, settingsInput } from "../support/settings";
 

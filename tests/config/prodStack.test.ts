@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
-import { parseSettings } from "../../config/stackSettings";
+import { parseSettings } from "../../platform/stackFile/stackSettings";
 import { validate } from "../../platform/settings/validate";
 import { prodNodes, settings } from "../support/settings";
 

@@ -1,6 +1,6 @@
 import { defaultVersions } from "../../catalog/images";
-import { settingsSchema } from "../../config/sections/stackSchema";
-import { allSecretKeys } from "../../config/base/secrets/coreSecrets";
+import { settingsSchema } from "../../platform/settings/schema";
+import { allSecretKeys } from "../../config/names/coreSecrets";
 import { node, nodes, web, type Rejection } from "./fixture";
 import { prodNodes } from "../support/settings";
 

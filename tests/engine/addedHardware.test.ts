@@ -1,7 +1,7 @@
 import { readPlan } from "../../cli/deploy/guard/readPlan";
 import { violations } from "../../cli/deploy/guard/violations";
-import { type JsonObject, objectsAt, textAt } from "../../config/base/json";
-import { replaceVariable } from "../../config/base/pulumi/replaceRun";
+import { type JsonObject, objectsAt, textAt } from "../../base/json";
+import { replaceVariable } from "../../config/run/replaceRun";
 import type { Settings } from "../../config/sections/settings";
 import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
 import { setUpProxmox } from "../../simulation/proxmox/hostsOfStack";

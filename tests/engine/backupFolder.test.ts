@@ -1,7 +1,7 @@
 import path from "node:path";
-import { restoreVariable } from "../../config/base/pulumi/restoreRun";
-import { upgradeVariable } from "../../config/base/pulumi/repairRun";
-import { skipVariable, stepsTakenVariable } from "../../config/base/pulumi/skippedSteps";
+import { restoreVariable } from "../../config/run/restoreRun";
+import { upgradeVariable } from "../../config/run/repairRun";
+import { skipVariable, stepsTakenVariable } from "../../config/run/skippedSteps";
 import { dummySecrets } from "../../simulation/engine/dummyStack";
 import { VendorStub, type World } from "../cli/doctor/vendorStub";
 import { EngineProject, type Finished, root } from "../support/engine";

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { secretFilesSource } from "../../components/apps/secretFiles";
-import { restoreVariable } from "../../config/base/pulumi/restoreRun";
-import type { ExportedState } from "../../config/base/pulumi/state";
+import { secretFilesSource } from "../../platform/apps/components/secretFiles";
+import { restoreVariable } from "../../config/run/restoreRun";
+import type { ExportedState } from "../../base/pulumi/state";
 import { EngineProject, type Finished } from "../support/engine";
 import { closeFakes, FakeCluster } from "../support/fakeCluster";
 import type { Edit } from "./fixtures/csiDriver";

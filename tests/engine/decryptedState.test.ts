@@ -1,8 +1,8 @@
-import { signatureKey } from "../../config/base/pulumi/engineValues";
-import { runPulumi } from "../../config/base/pulumi/process";
-import { type ExportedState, parseState } from "../../config/base/pulumi/state";
-import { PassphraseCipher } from "../../config/base/secrets/passphraseCipher";
-import { valueAt } from "../../config/base/values";
+import { signatureKey } from "../../base/pulumi/engineValues";
+import { runPulumi } from "../../base/pulumi/process";
+import { type ExportedState, parseState } from "../../base/pulumi/state";
+import { PassphraseCipher } from "../../base/secrets/passphraseCipher";
+import { valueAt } from "../../base/values";
 import { EngineProject } from "../support/engine";
 import { recordedText } from "../support/recordedState";
 

@@ -1,7 +1,7 @@
 import { parseDocument } from "yaml";
 import { provideSnapshot } from "../../cli/commands/preview/simulatedSnapshot";
-import type { ExportedState } from "../../config/base/pulumi/state";
-import { secretKeys } from "../../config/base/secrets/coreSecrets";
+import type { ExportedState } from "../../base/pulumi/state";
+import { secretKeys } from "../../config/names/coreSecrets";
 import { EngineProject } from "../support/engine";
 import { recordedText } from "../support/recordedState";
 

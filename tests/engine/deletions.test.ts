@@ -1,6 +1,6 @@
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
-import type { ExportedState } from "../../config/base/pulumi/state";
+import type { ExportedState } from "../../base/pulumi/state";
 import { EngineProject, type Finished, root } from "../support/engine";
 import { recordedText } from "../support/recordedState";
 import type { Edit, Group } from "./fixtures/deletions";

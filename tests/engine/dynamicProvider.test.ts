@@ -13,7 +13,7 @@ const directories = { home: at("home"), state: at("state") };
 
 const files: Readonly<Record<string, string>> = {
   "index.ts": `
-    import { runCustom } from ${JSON.stringify(path.join(root, "components/stack/custom"))};
+    import { runCustom } from ${JSON.stringify(path.join(root, "platform/stages/custom"))};
     export const custom = runCustom(__dirname, {} as never);`,
   "custom/greeting.ts": "export const greeting = (name: string): string => `hello ${name}`;",
   "custom/index.ts": `

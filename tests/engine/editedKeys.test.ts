@@ -1,5 +1,5 @@
-import { program } from "../../config/base/root";
-import { shellWord } from "../../config/base/shell";
+import { program } from "../../base/root";
+import { shellWord } from "../../base/shell";
 import { EngineProject, root } from "../support/engine";
 import { recordedText } from "../support/recordedState";
 

@@ -1,5 +1,5 @@
 import { parseDocument } from "yaml";
-import { upgradeVariable } from "../../config/base/pulumi/repairRun";
+import { upgradeVariable } from "../../config/run/repairRun";
 import { EngineProject } from "../support/engine";
 import { previewIn, type RecordedPreview } from "../support/recordedState";
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { program } from "../../config/base/root";
-import { shellWord } from "../../config/base/shell";
+import { program } from "../../base/root";
+import { shellWord } from "../../base/shell";
 import { EngineProject, root } from "../support/engine";
 
 it("passes two first previews of a project at once", async () => {

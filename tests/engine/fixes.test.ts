@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse, parseDocument } from "yaml";
 import { changesOf } from "../../config/problems/untypedFix";
-import { parseStackFile } from "../../config/file/stackText";
+import { parseStackFile } from "../../platform/stackFile/stackText";
 import { offlineEnvironment } from "../../simulation/engine/offlineEnvironment";
 import { keysOf } from "../config/problems/fixes/editor";
 import { faultyFiles, printedProblems, stackText } from "../config/problems/fixes/faultyFiles";

@@ -1,6 +1,6 @@
-import { recoveryVariable } from "../../config/base/pulumi/recoveryRun";
-import { replaceVariable } from "../../config/base/pulumi/replaceRun";
-import { restoreVariable } from "../../config/base/pulumi/restoreRun";
+import { recoveryVariable } from "../../config/run/recoveryRun";
+import { replaceVariable } from "../../config/run/replaceRun";
+import { restoreVariable } from "../../config/run/restoreRun";
 import { Faults } from "../../simulation/faults";
 import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
 import { EngineProject } from "../support/engine";

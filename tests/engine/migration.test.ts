@@ -3,9 +3,9 @@ import path from "node:path";
 import { isRetained } from "../../cli/deploy/guard/plan";
 import { readPlan } from "../../cli/deploy/guard/readPlan";
 import { readEvents } from "../../cli/deploy/preview/events";
-import { type ExportedState, parseState } from "../../config/base/pulumi/state";
-import { program } from "../../config/base/root";
-import { shellWord } from "../../config/base/shell";
+import { type ExportedState, parseState } from "../../base/pulumi/state";
+import { program } from "../../base/root";
+import { shellWord } from "../../base/shell";
 import { dueSteps } from "../../migrations/steps";
 import { EngineProject, type Finished, root } from "../support/engine";
 import { recordedText } from "../support/recordedState";
@@ -72,9 +72,9 @@ const pulumi = require("@pulumi/pulumi");
 const hasAll = process.env.TEST_EDIT === "none";
 if (process.env.TEST_EDIT.includes("unreadable")) process.env.PULUMI_BACKEND_URL = "file:///dev/null/missing";
 if (process.env.TEST_EDIT.includes("unguarded")) delete pulumi.runtime.getStackResource().__transformations;
-${load("components/deletions/guard.ts")}.guardDeletions();
-${load("config/problems/refusal.ts")}.orRefuse(${load("components/run/migration.ts")}.requireMigratedState);
-new (${load("components/platform/clusterNetwork.ts")}.ClusterNetwork)("network", {
+${load("components/hybridCluster/deletions/guard.ts")}.guardDeletions();
+${load("config/problems/refusal.ts")}.orRefuse(${load("components/shared/run/migration.ts")}.requireMigratedState);
+new (${load("components/hybridCluster/services/clusterNetwork.ts")}.ClusterNetwork)("network", {
   mtu: ${load("config/model/network/mtuChain.ts")}.mtuChain([1500]),
   gatewayApiChart: "./charts/gateway-api",
   dependsOn: [],

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
-import type { ExportedState, StateResource } from "../../config/base/pulumi/state";
-import { root } from "../../config/base/root";
-import { shellWord } from "../../config/base/shell";
-import { mergeValues } from "../../config/base/values";
+import { resourceType } from "../../base/pulumi/resourceTypes";
+import type { ExportedState, StateResource } from "../../base/pulumi/state";
+import { root } from "../../base/root";
+import { shellWord } from "../../base/shell";
+import { mergeValues } from "../../base/values";
 import { EngineProject } from "../support/engine";
 import { recordedText } from "../support/recordedState";
 

@@ -1,4 +1,4 @@
-import { type Json, objectsAt, textAt, valueAt } from "../../config/base/json";
+import { type Json, objectsAt, textAt, valueAt } from "../../base/json";
 import { EngineProject } from "../support/engine";
 
 let steps: readonly Json[] = [];

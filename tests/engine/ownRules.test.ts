@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { program, root } from "../../config/base/root";
-import { shellWord } from "../../config/base/shell";
+import { program, root } from "../../base/root";
+import { shellWord } from "../../base/shell";
 import { EngineProject } from "../support/engine";
 import { exampleText } from "../support/examples";
 

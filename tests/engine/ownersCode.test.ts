@@ -18,7 +18,7 @@ const publicApi = readFileSync(path.join(root, "tests/compatibility/api.txt"), "
   });
 
 /** TypeScript 7 takes a fraction of the time. */
-const nativeCompiler = path.join(root, "drills/node_modules/typescript-native/bin/tsc");
+const nativeCompiler = path.join(root, "tests/drills/node_modules/typescript-native/bin/tsc");
 
 /** Checks the types of files in a checkout, with the options of `hybrid preview`. @returns the compiler's errors */
 async function typeErrors(files: Readonly<Record<string, string>>): Promise<string> {

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { root } from "../../config/base/root";
-import { shellWord } from "../../config/base/shell";
+import { root } from "../../base/root";
+import { shellWord } from "../../base/shell";
 import { EngineProject } from "../support/engine";
 
 /* The offline preview of the production example, on the real engine, with code that hides its faults. */

@@ -1,12 +1,12 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { recoveryVariable } from "../../config/base/pulumi/recoveryRun";
-import { upgradeVariable } from "../../config/base/pulumi/repairRun";
-import { replaceVariable } from "../../config/base/pulumi/replaceRun";
-import { restoreVariable } from "../../config/base/pulumi/restoreRun";
-import { factsVariable, parseFacts } from "../../config/base/pulumi/runFacts";
-import { root } from "../../config/base/root";
-import { shellWord } from "../../config/base/shell";
+import { recoveryVariable } from "../../config/run/recoveryRun";
+import { upgradeVariable } from "../../config/run/repairRun";
+import { replaceVariable } from "../../config/run/replaceRun";
+import { restoreVariable } from "../../config/run/restoreRun";
+import { factsVariable, parseFacts } from "../../config/run/runFacts";
+import { root } from "../../base/root";
+import { shellWord } from "../../base/shell";
 import { EngineProject } from "../support/engine";
 
 /* A finding of the pack stops a deployment, and never a repair. `lab/tests/deployedContents.test.ts` has charts. */

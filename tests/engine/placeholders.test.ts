@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
-import { restoreVariable } from "../../config/base/pulumi/restoreRun";
-import { simulatedVariable } from "../../config/base/pulumi/simulatedRun";
+import { resourceType } from "../../base/pulumi/resourceTypes";
+import { restoreVariable } from "../../config/run/restoreRun";
+import { simulatedVariable } from "../../config/run/simulatedRun";
 import { configOf } from "../../simulation/engine/dummyStack";
 import { EngineProject, root } from "../support/engine";
 

@@ -1,6 +1,6 @@
 import { createServer } from "node:http";
-import { program } from "../../config/base/root";
-import { shellWord } from "../../config/base/shell";
+import { program } from "../../base/root";
+import { shellWord } from "../../base/shell";
 import { listen, type Listener } from "../../simulation/machineApi/server";
 import { EngineProject, root } from "../support/engine";
 import { recordedText } from "../support/recordedState";

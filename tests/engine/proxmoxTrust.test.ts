@@ -1,4 +1,4 @@
-import { simulatedVariable } from "../../config/base/pulumi/simulatedRun";
+import { simulatedVariable } from "../../config/run/simulatedRun";
 import { EngineProject } from "../support/engine";
 import { privateRoot } from "../support/privateRoot";
 

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
-import { program, root } from "../../config/base/root";
-import { shellWord } from "../../config/base/shell";
+import { program, root } from "../../base/root";
+import { shellWord } from "../../base/shell";
 import { offlinePassphrase } from "../../simulation/engine/offlineEnvironment";
 import { EngineProject } from "../support/engine";
 import { givenSecrets } from "../support/givenSecrets";

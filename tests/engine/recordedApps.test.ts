@@ -1,7 +1,7 @@
 import path from "node:path";
 import { readEvents } from "../../cli/deploy/preview/events";
 import { previewReport } from "../../cli/deploy/preview/report";
-import { packageDirectory } from "../../config/base/root";
+import { packageDirectory } from "../../base/root";
 import { previewRecorded } from "../support/recordedState";
 import { prodNodes } from "../support/settings";
 

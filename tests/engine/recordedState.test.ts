@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
-import { changesOnlyFirewall } from "../../components/gate/restarts";
-import { toStrings, valueAt } from "../../config/base/values";
+import { changesOnlyFirewall } from "../../components/talosNode/gate/restarts";
+import { toStrings, valueAt } from "../../base/values";
 import { versionChanges } from "../../cli/deploy/preview/versionChanges";
-import { type Json, objectAt, objectsAt, textAt } from "../../config/base/json";
-import { withoutEmptyValues } from "../../config/base/kubernetes/emptyValues";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
-import { enforcesInReserved, isOfAdmission } from "../../config/deployed/state/admission";
+import { type Json, objectAt, objectsAt, textAt } from "../../base/json";
+import { withoutEmptyValues } from "../../base/kubernetes/emptyValues";
+import { resourceType } from "../../base/pulumi/resourceTypes";
+import { enforcesInReserved, isOfAdmission } from "../../platform/plans/deployedAdmission";
 import { versionKeys } from "../../config/deployed/state/versions";
 import {
   type RecordedPreview,

@@ -1,7 +1,7 @@
 import path from "node:path";
-import type { ExportedState } from "../../config/base/pulumi/state";
+import type { ExportedState } from "../../base/pulumi/state";
 import type { ClusterSettings } from "../../config/settingsInCode";
-import { parseStackFile } from "../../config/file/stackText";
+import { parseStackFile } from "../../platform/stackFile/stackText";
 import { EngineProject, root } from "../support/engine";
 import { recordedText } from "../support/recordedState";
 import type { InlineRun } from "./fixtures/inline";

@@ -1,5 +1,5 @@
-import { objectsAt, textAt } from "../../config/base/json";
-import { skipAnnotation } from "../../config/model/storage/skipPatterns";
+import { objectsAt, textAt } from "../../base/json";
+import { skipAnnotation } from "../../platform/backups/model/skipPatterns";
 import { previewRecordedWith } from "../support/recordedState";
 
 it("backs up a deployed share after an update, also for applications in TypeScript, and says when", async () => {

@@ -5,8 +5,8 @@ import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { plugins } from "../../catalog/plugins";
-import { root } from "../../config/base/root";
-import { simulatedVariable } from "../../config/base/pulumi/simulatedRun";
+import { root } from "../../base/root";
+import { simulatedVariable } from "../../config/run/simulatedRun";
 import { listen, type Listener } from "../../simulation/machineApi/server";
 import { runHybrid } from "../support/runHybrid";
 

@@ -1,5 +1,5 @@
 import { withDestruction } from "../../cli/stack/state/destruction";
-import { recordPath, restoreVariable } from "../../config/base/pulumi/restoreRun";
+import { recordPath, restoreVariable } from "../../config/run/restoreRun";
 import { EngineProject } from "../support/engine";
 import { closeFakes, FakeCluster } from "../support/fakeCluster";
 

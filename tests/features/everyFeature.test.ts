@@ -4,13 +4,13 @@ import * as pulumi from "@pulumi/pulumi";
 import { charts } from "../../catalog";
 import { renderedFiles } from "../../cli/deploy/render/renderedFiles";
 import { featureType } from "../../config/deployed/state/features";
-import type { Features } from "../../config/model/features/feature";
-import { featureFile } from "../../config/model/features/featureFile";
-import { root } from "../../config/base/root";
+import type { Features } from "../../platform/plans/feature";
+import { featureFile } from "../../platform/plans/featureFile";
+import { root } from "../../base/root";
 import type { Settings } from "../../config/sections/settings";
-import { settingsSchema } from "../../config/sections/stackSchema";
+import { settingsSchema } from "../../platform/settings/schema";
 import { validate } from "../../platform/settings/validate";
-import { features } from "../../features";
+import { features } from "../../platform/features";
 import { exampleInput, exampleNames } from "../support/examples";
 import { exampleSections, recordStack, type Sections } from "../support/featureExamples";
 import { everything } from "../support/programGraph";
@@ -20,7 +20,7 @@ import { notes } from "./fixtures/notes";
 import { packViolations } from "./packViolations";
 import { planFaults } from "./planFaults";
 
-/* What holds for every folder of `features/`. `lab/tests/kubernetes/program.test.ts` deploys the same examples. */
+/* What holds for every folder of `platform/features/`. `lab/tests/kubernetes/program.test.ts` deploys the same examples. */
 
 const { vpsCp0, vpsCp1, homeCp0, homeWorker0 } = prodNodes;
 const smallest = settingsInput({
@@ -102,8 +102,8 @@ describe("the list of features", () => {
     withoutList = await recordStack(smallest, {});
   });
 
-  it("has each folder of features/", () => {
-    const folders = readdirSync(path.join(root, "features"), { withFileTypes: true })
+  it("has each folder of platform/features/", () => {
+    const folders = readdirSync(path.join(root, "platform", "features"), { withFileTypes: true })
       .filter((entry) => entry.isDirectory())
       .map(({ name }) => name);
     expect(Object.keys(features).sort()).toEqual(folders.sort());

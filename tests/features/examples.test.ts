@@ -1,8 +1,8 @@
 import { hasSite } from "../../config/model/nodes/topology";
 import { neededCoreSecrets } from "../../config/model/cluster/neededSecrets";
-import { parseStackFile } from "../../config/file/stackText";
+import { parseStackFile } from "../../platform/stackFile/stackText";
 import { validate } from "../../platform/settings/validate";
-import { features } from "../../features";
+import { features } from "../../platform/features";
 import {
   completeNames,
   completeText,

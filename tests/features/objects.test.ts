@@ -1,24 +1,24 @@
-import { atHome } from "../../components/workloads/placement";
-import type { Plan } from "../../config/model/features/plan";
-import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
+import { atHome } from "../../components/shared/workloads/placement";
+import type { Plan } from "../../config/model/plans/plan";
+import { ciliumPolicy } from "../../base/kubernetes/ciliumPolicy";
 import {
   boundPolicy,
   deploymentObject,
   kubernetesObject,
   type PlannedObject,
-} from "../../config/base/kubernetes/object";
+} from "../../base/kubernetes/object";
 import { podsOfPlan } from "../../config/model/cluster/pods";
 import { memoryOnOneVps } from "../../config/model/cluster/memory";
-import { parseStackFile } from "../../config/file/stackText";
+import { parseStackFile } from "../../platform/stackFile/stackText";
 import { validate } from "../../platform/settings/validate";
-import { features } from "../../features";
+import { features } from "../../platform/features";
 import { completeNames, completeText } from "../support/examples";
 import { exampleSections } from "../support/featureExamples";
 import { settingsWith } from "../support/plannedFeatures";
 
-jest.mock("../../config/base/kubernetes/object", () => {
+jest.mock("../../base/kubernetes/object", () => {
   const builders = jest.requireActual<Record<string, () => unknown>>(
-    "../../config/base/kubernetes/object",
+    "../../base/kubernetes/object",
   );
   return Object.fromEntries(Object.entries(builders).map(([name, one]) => [name, jest.fn(one)]));
 });

@@ -1,5 +1,5 @@
 import { EnforcementLevel } from "@pulumi/pulumi/proto/analyzer_pb";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 import { analyze, analyzeStack, applyInitialSettings, configureStack } from "../policies/packCalls";
 import { type PackProcess, startPack } from "../policies/packProcess";
 import { engineConfig, type Sections } from "../support/featureExamples";

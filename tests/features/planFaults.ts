@@ -1,9 +1,9 @@
 import { charts as coreCharts } from "../../catalog";
-import type { Feature } from "../../config/model/features/feature";
-import type { Plan } from "../../config/model/features/plan";
-import { objectsOf, qualifiedName } from "../../config/model/features/planObjects";
+import type { Feature } from "../../platform/plans/feature";
+import type { Plan } from "../../config/model/plans/plan";
+import { objectsOf, qualifiedName } from "../../config/model/plans/planObjects";
 import { podsOfPlan } from "../../config/model/cluster/pods";
-import { backupSecretKeys, smtpPasswordKey } from "../../config/base/secrets/coreSecrets";
+import { backupSecretKeys, smtpPasswordKey } from "../../config/names/coreSecrets";
 
 const repeated = (names: readonly string[]): readonly string[] =>
   names.filter((name, index) => names.indexOf(name) !== index);

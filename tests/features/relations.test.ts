@@ -1,11 +1,11 @@
 import { z } from "zod";
-import type { Feature, Features } from "../../config/model/features/feature";
-import type { Plan } from "../../config/model/features/plan";
-import type { Received } from "../../config/model/features/requests";
-import { valueAt } from "../../config/base/values";
+import type { Feature, Features } from "../../platform/plans/feature";
+import type { Plan } from "../../config/model/plans/plan";
+import type { Received } from "../../platform/plans/requests";
+import { valueAt } from "../../base/values";
 import { featureWith, settingsWith } from "../support/plannedFeatures";
 
-declare module "../../config/model/features/plan" {
+declare module "../../config/model/plans/plan" {
   interface Requests {
     readonly testStore: { readonly sizeGiB: number };
   }

@@ -2,14 +2,17 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { parse, parseAllDocuments } from "yaml";
 import { renderedFiles } from "../../cli/deploy/render/renderedFiles";
-import { createFeatures, type EnabledFeatures } from "../../components/features/createFeatures";
+import {
+  createFeatures,
+  type EnabledFeatures,
+} from "../../platform/plans/components/createFeatures";
 import { featureType } from "../../config/deployed/state/features";
-import type { PlannedFeature } from "../../config/model/features/plan";
+import type { PlannedFeature } from "../../config/model/plans/plan";
 import { fixedSettingProblems, fixedSettingsOf } from "../../config/deployed/changes/fixedSettings";
 import type { Settings } from "../../config/sections/settings";
 import { record, type Recorded } from "../support/record";
 import { settings } from "../support/settings";
-import { DerivedKeys } from "../../components/keys/derivedKeys";
+import { DerivedKeys } from "../../components/shared/keys/derivedKeys";
 import { directory, notes, type NotesSettings } from "./fixtures/notes";
 
 const withFeatures = (features: readonly PlannedFeature[], helmValues = {}): Settings => ({

@@ -1,5 +1,5 @@
 import { writeJournal } from "../../cli/backups/loss/journal";
-import { parseState } from "../../config/base/pulumi/state";
+import { parseState } from "../../base/pulumi/state";
 import { closeFakeNodes, controlPlane, FakeNodes, worker } from "../cli/maintenance/fakeNodes";
 import { fakeProject } from "../support/fakeCluster";
 import { type FakeProgram, runHybrid } from "../support/runHybrid";

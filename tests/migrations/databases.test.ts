@@ -1,7 +1,7 @@
-import { notesWithoutState, withDeployedDatabases } from "../../migrations/state/databases";
-import type { ReadState } from "../../config/base/pulumi/cli";
-import { type Json, type JsonObject, objectsAt, textAt } from "../../config/base/json";
-import { features } from "../../features";
+import { notesWithoutState, withDeployedDatabases } from "../../migrations/platform/databases";
+import type { ReadState } from "../../base/pulumi/cli";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../base/json";
+import { features } from "../../platform/features";
 import { recordStack } from "../support/featureExamples";
 import { recordedText } from "../support/recordedState";
 import { settingsInput } from "../support/settings";

@@ -1,5 +1,5 @@
 import { requireCurrentImports } from "../../cli/backups/state/requiredEdits";
-import { messageOf } from "../../config/base/messageOf";
+import { messageOf } from "../../base/messageOf";
 import { removedExports } from "../../migrations/project/removedImports";
 import * as api from "../../api";
 import { closeFakes, fakeProject } from "../support/fakeCluster";
@@ -8,7 +8,7 @@ import { closeFakes, fakeProject } from "../support/fakeCluster";
 
 afterEach(closeFakes);
 
-const clone = { "api.ts": "", "components/hybridCluster.ts": "" };
+const clone = { "api.ts": "", "components/hybridCluster/index.ts": "" };
 
 /** The lines that name a file. */
 function refusals(files: Readonly<Record<string, string>>): readonly string[] {

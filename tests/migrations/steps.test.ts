@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import path from "node:path";
 import { positionOf } from "../../cli/backups/state/descent";
 import { migrateState } from "../../cli/stack/state/migrateState";
-import type { PulumiResult } from "../../config/base/pulumi/cli";
-import { parseState } from "../../config/base/pulumi/state";
+import type { PulumiResult } from "../../base/pulumi/cli";
+import { parseState } from "../../base/pulumi/state";
 import { dueSteps, steps } from "../../migrations/steps";
 import { closeFakes, fakeProject } from "../support/fakeCluster";
 import { fakePulumi } from "../support/fakePulumi";

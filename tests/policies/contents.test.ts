@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 import { setCurrentStack } from "../../policies/engine/currentStack";
 import { rulesConfiguration } from "../../policies/engine/stackConfiguration";
 import { loadBalancersAreServed } from "../../policies/rules/network/loadBalancersAreServed";

@@ -1,5 +1,5 @@
-import { secretSignature, signatureKey } from "../../config/base/pulumi/engineValues";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { secretSignature, signatureKey } from "../../base/pulumi/engineValues";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 import { setCurrentStack } from "../../policies/engine/currentStack";
 import { programInputs } from "../../policies/engine/program";
 import { markedProperties } from "../../policies/engine/secretMarks";

@@ -322,7 +322,7 @@ describe("a danger that an owner adds", () => {
       rule: "host-access-is-allowlisted",
     },
     {
-      // components/stack/custom.ts contains this text.
+      // platform/stages/custom.ts contains this text.
       of: "a Secret with a literal of the source in a component of the owner",
       add: [
         {

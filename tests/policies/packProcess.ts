@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { credentials } from "@grpc/grpc-js";
 import { AnalyzerClient } from "@pulumi/pulumi/proto/analyzer_grpc_pb";
-import { downloadsVariable } from "../../config/base/render/downloads";
+import { downloadsVariable } from "../../base/render/downloads";
 
 const root = join(__dirname, "../..");
 const packDirectory = join(root, "policies");

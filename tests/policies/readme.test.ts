@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { rulePage, withRuleTables } from "../../cli/schema/ruleTable";
-import type { Features } from "../../config/model/features/feature";
-import { root } from "../../config/base/root";
-import { features } from "../../features";
+import type { Features } from "../../platform/plans/feature";
+import { root } from "../../base/root";
+import { features } from "../../platform/features";
 import { rules } from "../../policies/rules";
 
 const readme = readFileSync(path.join(root, rulePage), "utf8");

@@ -1,4 +1,4 @@
-import { program } from "../../config/base/root";
+import { program } from "../../base/root";
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";

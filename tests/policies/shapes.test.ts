@@ -1,4 +1,4 @@
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../base/pulumi/resourceTypes";
 import { rulesConfiguration } from "../../policies/engine/stackConfiguration";
 import { rules } from "../../policies/rules";
 import { homeNode, vpsNode } from "../support/settings";

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { parseStackFile } from "../../config/file/stackText";
+import { parseStackFile } from "../../platform/stackFile/stackText";
 import { findingNames } from "../../config/problems/findingNames";
 import { openPortsAreAllowlisted } from "../../policies/rules/network/openPortsAreAllowlisted";
 import { serversAreAsAgreed } from "../../policies/rules/nodes/serversAreAsAgreed";

@@ -1,7 +1,7 @@
 import { createSecureServer } from "node:http2";
-import { clientCertificate } from "../../components/certificates/clientCertificate";
-import { validFor } from "../../components/certificates/validity";
-import { listEtcdMembers } from "../../components/gate/etcdMembers";
+import { clientCertificate } from "../../components/shared/certificates/clientCertificate";
+import { validFor } from "../../components/shared/certificates/validity";
+import { listEtcdMembers } from "../../components/talosNode/gate/etcdMembers";
 import { listen } from "../../simulation/machineApi/server";
 import {
   type Authorities,

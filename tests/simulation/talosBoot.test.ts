@@ -1,5 +1,8 @@
-import { serializeDocument } from "../../components/talos/document";
-import { localPathVolumes, volumeDocuments } from "../../components/talos/volumes";
+import { serializeDocument } from "../../components/talosNode/machineConfig/document";
+import {
+  localPathVolumes,
+  volumeDocuments,
+} from "../../components/talosNode/machineConfig/volumes";
 import { systemDiskGiB } from "../../config/model/storage/systemDisk";
 import { desiredOf } from "../../simulation/desired";
 import { nodeConfiguration } from "../../simulation/talos/configuration";

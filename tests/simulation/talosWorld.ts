@@ -1,9 +1,12 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { kubePrismUrl } from "../../components/talos/cluster";
-import { serializeDocument } from "../../components/talos/document";
-import { addressDocument, machineDocuments } from "../../components/talos/machineDocuments";
+import { kubePrismUrl } from "../../components/talosNode/machineConfig/cluster";
+import { serializeDocument } from "../../components/talosNode/machineConfig/document";
+import {
+  addressDocument,
+  machineDocuments,
+} from "../../components/talosNode/machineConfig/machineDocuments";
 import { mtuChain } from "../../config/model/network/mtuChain";
 import { systemDiskGiB } from "../../config/model/storage/systemDisk";
 import type { NodeSettings } from "../../config/sections/settings";

@@ -1,5 +1,5 @@
 import { defaultVersions } from "../../catalog/images";
-import { schematic } from "../../components/talos/schematic";
+import { schematic } from "../../components/talosNode/machineConfig/schematic";
 import { schematicAnnotation } from "../../config/model/nodes/schematicId";
 import { desiredOf } from "../../simulation/desired";
 import { Outages } from "../../simulation/outages";

@@ -1,6 +1,6 @@
-import type { App } from "../../config/model/apps/apps";
+import type { App } from "../../platform/apps/model/apps";
 import type { PartialSettings } from "../../config/checks/common/check";
-import { podsOfApps } from "../../config/checks/applications/apps";
+import { podsOfApps } from "../../platform/apps/checks/apps";
 
 /** Memory of all applications of a site. One VPS runs those of both while the other one is down. */
 export function memoryOfApps(settings: PartialSettings, site: App["site"]) {

@@ -3,7 +3,7 @@ import {
   type BackupServer,
   createBackupServer,
   type ServerSettings,
-} from "../../components/backup/server";
+} from "../../platform/backups/components/server";
 
 /** Creates the backup server, if the settings have a bucket for volumes. @param key that of the repositories */
 export function backupServerFor(

@@ -1,5 +1,5 @@
 import { gzipSync } from "node:zlib";
-import { lsnText, segmentBytes } from "../../features/postgres/wal";
+import { lsnText, segmentBytes } from "../../platform/features/postgres/wal";
 
 /* Files of Barman, with only the fields that a plan reads. The drills and the recorded archive have real ones. */
 

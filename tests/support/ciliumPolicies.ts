@@ -1,6 +1,6 @@
 import { BlockList } from "node:net";
-import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/base/json";
-import { toStrings } from "../../config/base/values";
+import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../base/json";
+import { toStrings } from "../../base/values";
 import { namespaceKey, namespaceLabelPrefix, type Policy, policiesOf } from "./networkPolicies";
 
 /*

@@ -1,9 +1,9 @@
 import { createHash, webcrypto } from "node:crypto";
 import * as https from "node:https";
 import { TLSSocket } from "node:tls";
-import * as x509 from "../../config/base/secrets/x509";
-import type { CertificateAuthority } from "../../components/certificates/clientCertificate";
-import { readPrivateKey } from "../../config/base/secrets/signer";
+import * as x509 from "../../base/secrets/x509";
+import type { CertificateAuthority } from "../../components/shared/certificates/clientCertificate";
+import { readPrivateKey } from "../../base/secrets/signer";
 import {
   listen,
   type ListedMember,

@@ -1,4 +1,4 @@
-import type { StateResource } from "../../config/base/pulumi/state";
+import type { StateResource } from "../../base/pulumi/state";
 
 const type = "kubernetes:helm.sh/v3:Release";
 

@@ -5,10 +5,10 @@ import path from "node:path";
 import { parse } from "yaml";
 import { pluginNames, plugins } from "../../catalog/plugins";
 import { provideSnapshot } from "../../cli/commands/preview/simulatedSnapshot";
-import { run } from "../../config/base/processes";
-import { withCheckpointsFor } from "../../config/base/pulumi/checkpoints";
-import { PulumiCli } from "../../config/base/pulumi/cli";
-import { program } from "../../config/base/root";
+import { run } from "../../base/processes";
+import { withCheckpointsFor } from "../../base/pulumi/checkpoints";
+import { PulumiCli } from "../../base/pulumi/cli";
+import { program } from "../../base/root";
 import { dummySecrets, encryptionSaltOf, stackFileYaml } from "../../simulation/engine/dummyStack";
 import { encryptSecrets } from "../../simulation/engine/encryptSecrets";
 import { offlineEnvironment } from "../../simulation/engine/offlineEnvironment";
@@ -53,9 +53,11 @@ interface ProgramDirectory {
 /** What an owner's program can import or read. */
 export const programLinks: readonly string[] = [
   "api.ts",
+  "program.ts",
+  "base",
   "catalog",
   "components",
-  "features",
+  "platform",
   "config",
   "migrations",
   "tools",

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { root } from "../../config/base/root";
-import { parseStackFile } from "../../config/file/stackText";
-import { features } from "../../features";
+import { root } from "../../base/root";
+import { parseStackFile } from "../../platform/stackFile/stackText";
+import { features } from "../../platform/features";
 
 const directory = path.join(root, "examples");
 

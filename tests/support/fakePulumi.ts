@@ -1,6 +1,6 @@
-import { PulumiCli, type PulumiResult, type StackInfo } from "../../config/base/pulumi/cli";
-import type { PulumiOptions } from "../../config/base/pulumi/process";
-import type { StateResource } from "../../config/base/pulumi/state";
+import { PulumiCli, type PulumiResult, type StackInfo } from "../../base/pulumi/cli";
+import type { PulumiOptions } from "../../base/pulumi/process";
+import type { StateResource } from "../../base/pulumi/state";
 
 export type Answer = (args: readonly string[], options: PulumiOptions) => Partial<PulumiResult>;
 

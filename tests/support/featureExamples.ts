@@ -1,9 +1,9 @@
 import { generateKeyPairSync } from "node:crypto";
 import type * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
-import type { Feature, Features } from "../../config/model/features/feature";
-import { relationsOf } from "../../config/model/features/relations";
-import { allSecretKeys } from "../../config/base/secrets/coreSecrets";
+import type { Feature, Features } from "../../platform/plans/feature";
+import { relationsOf } from "../../platform/plans/relations";
+import { allSecretKeys } from "../../config/names/coreSecrets";
 import { secret } from "../../simulation/plugins/values";
 import { generatedNames, providerMocks } from "./generatedSecrets";
 import type { Simulation } from "./record";

@@ -2,7 +2,7 @@ import {
   administratorCredentials,
   type ClientAuthorities,
   programCredentials,
-} from "../../components/certificates/credentials";
+} from "../../components/shared/certificates/credentials";
 import { type Properties, secret } from "../../simulation/plugins/values";
 import { machineSecrets } from "./machineSecrets";
 import type { Planted } from "./plantedSecrets";

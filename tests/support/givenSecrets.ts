@@ -1,5 +1,5 @@
 import { randomBytes, randomUUID } from "node:crypto";
-import { backupSecretKeys, vaultSecretKeys } from "../../config/base/secrets/coreSecrets";
+import { backupSecretKeys, vaultSecretKeys } from "../../config/names/coreSecrets";
 
 const hex = (): string => randomBytes(32).toString("hex");
 

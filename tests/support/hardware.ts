@@ -1,6 +1,6 @@
-import type { Content, Disk, Hardware } from "../../components/machines/own/hardware";
+import type { Content, Disk, Hardware } from "../../components/talosNode/machines/own/hardware";
 import type { MachineNode } from "../../config/model/nodes/topology";
-import { parseSettings } from "../../config/stackSettings";
+import { parseSettings } from "../../platform/stackFile/stackSettings";
 import { exampleText } from "./examples";
 
 export const content = (label: string, sizeGiB = 1, format = "xfs"): Content => ({

@@ -1,9 +1,9 @@
-import { stateReader } from "../../config/base/pulumi/cli";
-import { decryptSettings } from "../../config/file/encryptedSettings";
-import { readStackFile } from "../../config/file/stackFile";
-import type { Features } from "../../config/model/features/feature";
+import { stateReader } from "../../base/pulumi/cli";
+import { decryptSettings } from "../../platform/stackFile/encryptedSettings";
+import { readStackFile } from "../../platform/stackFile/stackFile";
+import type { Features } from "../../platform/plans/feature";
 import type { Settings } from "../../config/sections/settings";
-import { parseSettings, printWarning } from "../../config/stackSettings";
+import { parseSettings, printWarning } from "../../platform/stackFile/stackSettings";
 
 /**
  * Reads, decrypts and validates the settings of a stack. Prints warnings on standard error.

@@ -1,4 +1,4 @@
-import type { JsonObject } from "../../config/base/json";
+import type { JsonObject } from "../../base/json";
 
 /* The application `db`, whose PostgreSQL has its data on no volume. */
 

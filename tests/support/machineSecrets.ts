@@ -1,4 +1,4 @@
-import type { CertificateAuthority } from "../../components/certificates/clientCertificate";
+import type { CertificateAuthority } from "../../components/shared/certificates/clientCertificate";
 import { certificateAuthority, ed25519 } from "./controlPlanes";
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");

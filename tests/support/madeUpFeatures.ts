@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { InstalledChart } from "../../catalog";
 import { reloader } from "../../catalog/reloader";
-import type { Feature, Features } from "../../config/model/features/feature";
+import type { Feature, Features } from "../../platform/plans/feature";
 import { settingFix } from "../../config/problems/fix";
 import { hostname } from "../../config/sections/values/formats";
 

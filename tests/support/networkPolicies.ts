@@ -1,5 +1,5 @@
-import { type JsonObject, objectAt, objectsAt, templateText, textAt } from "../../config/base/json";
-import { toStrings } from "../../config/base/values";
+import { type JsonObject, objectAt, objectsAt, templateText, textAt } from "../../base/json";
+import { toStrings } from "../../base/values";
 
 /* The three kinds of network policies, all in the form of Cilium's. */
 

@@ -1,6 +1,6 @@
 import path from "node:path";
-import { run, type RunResult, type SyncOptions } from "../../config/base/processes";
-import { program } from "../../config/base/root";
+import { run, type RunResult, type SyncOptions } from "../../base/processes";
+import { program } from "../../base/root";
 
 /** Runs a file of hybrid in a Node.js that reports another machine, such as `darwin-arm64`. */
 export const runOn = (

@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
-import { resolveOwnNames } from "../../components/platform/ownNames";
+import { resolveOwnNames } from "../../components/hybridCluster/services/ownNames";
 import type { Settings } from "../../config/sections/settings";
 import { validate } from "../../platform/settings/validate";
-import { features } from "../../features";
+import { features } from "../../platform/features";
 import { exampleInput } from "./examples";
 import { record, type Recorded } from "./record";
 

@@ -1,4 +1,4 @@
-import { program } from "../../config/base/root";
+import { program } from "../../base/root";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";

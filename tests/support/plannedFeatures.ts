@@ -1,6 +1,6 @@
 import { z } from "zod";
-import type { Feature, Features } from "../../config/model/features/feature";
-import type { Plan } from "../../config/model/features/plan";
+import type { Feature, Features } from "../../platform/plans/feature";
+import type { Plan } from "../../config/model/plans/plan";
 import type { Settings } from "../../config/sections/settings";
 import { validate } from "../../platform/settings/validate";
 import { settingsInput } from "./settings";

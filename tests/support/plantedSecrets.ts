@@ -5,7 +5,7 @@ import {
   type SecretKey,
   vaultSecretKeys,
   type VaultSecretKey,
-} from "../../config/base/secrets/coreSecrets";
+} from "../../config/names/coreSecrets";
 import { requiredSecrets } from "../../config/model/cluster/neededSecrets";
 import type { Secret } from "./secretsSearch";
 import fc from "./properties";

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { createInterface } from "node:readline";
-import { messageOf } from "../../config/base/messageOf";
+import { messageOf } from "../../base/messageOf";
 import { providers } from "../../simulation/plugins/providers";
 import { startPlugin } from "../../simulation/plugins/serve";
 import { transitServer } from "./transit";

@@ -1,6 +1,6 @@
 import { webcrypto } from "node:crypto";
-import { ecdsa } from "../../config/base/secrets/signer";
-import * as x509 from "../../config/base/secrets/x509";
+import { ecdsa } from "../../base/secrets/signer";
+import * as x509 from "../../base/secrets/x509";
 
 /** A self-signed certificate in canonical PEM. */
 export async function privateRoot({

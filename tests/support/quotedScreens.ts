@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { root } from "../../config/base/root";
+import { root } from "../../base/root";
 
 /** The stack file of the cluster that the screens show. */
 export const screensStackFile = (): string =>

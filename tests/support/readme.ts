@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { root } from "../../config/base/root";
+import { root } from "../../base/root";
 
 /** The content of a page's first code block in a language that contains a text. */
 export function pageBlock(page: string, language: string, text = ""): string {

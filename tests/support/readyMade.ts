@@ -1,6 +1,6 @@
-import { readyMadeEntries } from "../../catalog/apps/entries";
-import type { EntrySettings, ReadyMade } from "../../catalog/apps/entry";
-import { factsOf, loginModeOf } from "../../config/model/apps/readyMadeSettings";
+import { readyMadeEntries } from "../../platform/readyMade/entries";
+import type { EntrySettings, ReadyMade } from "../../platform/readyMade/entry";
+import { factsOf, loginModeOf } from "../../platform/apps/model/readyMadeSettings";
 import { homeNode, prodNodes } from "./settings";
 
 export const entries = Object.entries<ReadyMade>(readyMadeEntries);

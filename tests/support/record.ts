@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { setMocks } from "../../components/run/mocks";
-import { isObject, type Json } from "../../config/base/json";
+import { setMocks } from "../../components/shared/run/mocks";
+import { isObject, type Json } from "../../base/json";
 
 // The SDK records the stack trace of each resource for the engine, and Jest maps every frame to its source.
 Object.assign(pulumi.Resource, { callsites: () => [] });

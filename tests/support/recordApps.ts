@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { registryLogin } from "../../catalog/registry";
-import { App } from "../../components/app";
-import type { JsonObject } from "../../config/base/json";
-import { storedSecretKeys } from "../../config/model/apps/storedSecrets";
+import { App } from "../../platform/apps/components/app";
+import type { JsonObject } from "../../base/json";
+import { storedSecretKeys } from "../../platform/apps/model/storedSecrets";
 import type { Settings } from "../../config/sections/settings";
 import { backupServerFor } from "./backupServer";
 import { record, unwrapSecret } from "./record";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { setMocks } from "../../components/run/mocks";
-import type { Features } from "../../config/model/features/feature";
+import { setMocks } from "../../components/shared/run/mocks";
+import type { Features } from "../../platform/plans/feature";
 import type { Properties } from "../../simulation/plugins/values";
 import type { Simulation } from "./record";
 
@@ -117,7 +117,7 @@ function captureOutput(): { readonly printed: () => string; readonly stop: () =>
  *
  * @param config the stack's configuration in the format of the engine
  * @param secretKeys keys of the encrypted values in `config`
- * @param features in place of those of `features/index.ts`
+ * @param features in place of those of `platform/features/index.ts`
  */
 export async function recordProgram(
   config: Readonly<Record<string, string>>,
@@ -127,7 +127,7 @@ export async function recordProgram(
 ): Promise<RecordedRun> {
   // Many tests import this file through a helper, and never run the program.
   const { createProgram } = await import("../../program");
-  const list = features ?? (await import("../../features")).features;
+  const list = features ?? (await import("../../platform/features")).features;
   await setMocks(
     {
       newResource: (args) => ({

@@ -1,6 +1,6 @@
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { root } from "../../config/base/root";
+import { root } from "../../base/root";
 
 /* The programs that the manual of 0.8.0 shows. Owners have copied them, so they must keep working without an edit. */
 

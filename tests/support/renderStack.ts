@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import { setMocks } from "../../components/run/mocks";
-import type { Features } from "../../config/model/features/feature";
-import { type JsonObject, templateText } from "../../config/base/json";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
-import { features } from "../../features";
+import { setMocks } from "../../components/shared/run/mocks";
+import type { Features } from "../../platform/plans/feature";
+import { type JsonObject, templateText } from "../../base/json";
+import { resourceType } from "../../base/pulumi/resourceTypes";
+import { features } from "../../platform/features";
 import { configOf, dummyStackFile } from "../../simulation/engine/dummyStack";
 import { stackMocks } from "./featureExamples";
 import { type Simulation, unwrapSecret } from "./record";

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { resourceType } from "../../config/base/pulumi/resourceTypes";
-import { valueAt } from "../../config/base/values";
+import { resourceType } from "../../base/pulumi/resourceTypes";
+import { valueAt } from "../../base/values";
 import { contentRule } from "../../policies/engine/contentRule";
 import { insideOf } from "../../policies/read/contents/inside";
 import { objectsOf } from "../../policies/read/kubernetesObjects";

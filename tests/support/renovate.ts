@@ -1,6 +1,6 @@
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { root } from "../../config/base/root";
+import { root } from "../../base/root";
 
 /* What Renovate extracts with renovate.json: the matches of its regex managers, and the files of the others. */
 

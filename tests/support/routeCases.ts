@@ -1,5 +1,5 @@
-import type { Json, JsonObject } from "../../config/base/json";
-import { visitorFilters } from "../../config/base/kubernetes/visitorHeaders";
+import type { Json, JsonObject } from "../../base/json";
+import { visitorFilters } from "../../config/names/visitorHeaders";
 
 /* One table for the admission of tenants, the policy pack, and the real Envoy in the drill `gateway`. */
 

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { factsVariable, parseFacts, type RunFact } from "../../config/base/pulumi/runFacts";
+import { factsVariable, parseFacts, type RunFact } from "../../config/run/runFacts";
 
 /** What some code of the program or the pack reports to `hybrid up`. */
 export async function factsOf(work: () => unknown): Promise<readonly RunFact[]> {

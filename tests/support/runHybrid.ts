@@ -7,17 +7,12 @@ import { runCommandLine } from "../../cli/commandLine/runCommandLine";
 import { extended, type StackContext } from "../../cli/stack/context";
 import { openContext } from "../../cli/stack/openContext";
 import { Hetzner } from "../../cli/stack/vendors/hetzner";
-import type { BootState } from "../../components/gate/bootState";
-import type { Hardware } from "../../components/machines/own/hardware";
-import { messageOf } from "../../config/base/messageOf";
-import { skipCheckpointsVariable, skipsCheckpoints } from "../../config/base/pulumi/checkpoints";
-import { PassphraseCipher } from "../../config/base/secrets/passphraseCipher";
-import {
-  MissingProgramError,
-  run,
-  type RunOptions,
-  type RunResult,
-} from "../../config/base/processes";
+import type { BootState } from "../../components/talosNode/gate/bootState";
+import type { Hardware } from "../../components/talosNode/machines/own/hardware";
+import { messageOf } from "../../base/messageOf";
+import { skipCheckpointsVariable, skipsCheckpoints } from "../../base/pulumi/checkpoints";
+import { PassphraseCipher } from "../../base/secrets/passphraseCipher";
+import { MissingProgramError, run, type RunOptions, type RunResult } from "../../base/processes";
 
 type Answer = Partial<Pick<RunResult, "code" | "stdout" | "stderr" | "bytes">>;
 

@@ -1,5 +1,5 @@
 import { generateSealingKeys } from "../../cli/stack/project/sealingKeys";
-import { certifiedFingerprint } from "../../config/base/secrets/sealingKeys";
+import { certifiedFingerprint } from "../../base/secrets/sealingKeys";
 
 export interface SealingPair {
   readonly certificate: string;

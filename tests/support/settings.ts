@@ -1,7 +1,7 @@
 import type { z } from "zod";
-import { isRecord } from "../../config/base/values";
+import { isRecord } from "../../base/values";
 import type { HomeNodeSettings, Settings, VpsNodeSettings } from "../../config/sections/settings";
-import { settingsSchema } from "../../config/sections/stackSchema";
+import { settingsSchema } from "../../platform/settings/schema";
 
 /** The settings of a stack file before the schema adds defaults. */
 export type SettingsInput = z.input<typeof settingsSchema>;

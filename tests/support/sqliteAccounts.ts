@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { outputOf } from "../../config/base/processes";
+import { outputOf } from "../../base/processes";
 
 /* A SQLite database under a writer, for the tests and drills of its backup. */
 

@@ -3,13 +3,13 @@ import { servicesOf } from "../../cli/health/status/needs";
 import { readers } from "../../cli/health/status/operatorKinds";
 import { platformParts } from "../../cli/health/status/platformParts";
 import { type ListName, listPaths } from "../../cli/health/status/snapshot";
-import { ApiError } from "../../components/kubernetes/connection";
-import { ownValue } from "../../config/base/values";
-import { appsIn } from "../../config/model/apps/resolved";
-import { type Json, type JsonObject, mergeJson, textAt } from "../../config/base/json";
+import { ApiError } from "../../components/shared/kubernetes/connection";
+import { ownValue } from "../../base/values";
+import { appsIn } from "../../platform/apps/model/resolved";
+import { type Json, type JsonObject, mergeJson, textAt } from "../../base/json";
 import { gpuLabelKey } from "../../config/model/nodes/labels";
 import type { Settings } from "../../config/sections/settings";
-import { siteLabelKey } from "../../config/base/kubernetes/siteLabel";
+import { siteLabelKey } from "../../config/names/siteLabel";
 import { FakeCluster, type FakeClusterOptions } from "./fakeCluster";
 
 export const ago = (seconds: number): string =>

@@ -1,7 +1,7 @@
 import type { ClusterReader } from "../../cli/health/pods/podReport";
 import type { Report } from "../../cli/health/status/report";
-import type { Call, Connection } from "../../components/kubernetes/connection";
-import { type Json, objectsAt, textAt } from "../../config/base/json";
+import type { Call, Connection } from "../../components/shared/kubernetes/connection";
+import { type Json, objectsAt, textAt } from "../../base/json";
 
 /* What the status reads of real clusters. The drills `status-etcd` and `status-quorums` record it. */
 

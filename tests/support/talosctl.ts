@@ -3,8 +3,8 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 import { promisify } from "node:util";
-import type { ClientCredentials } from "../../components/certificates/clientCertificate";
-import { kubePrismUrl } from "../../components/talos/cluster";
+import type { ClientCredentials } from "../../components/shared/certificates/clientCertificate";
+import { kubePrismUrl } from "../../components/talosNode/machineConfig/cluster";
 import { hangSeconds } from "./hang";
 
 function tool(name: string): string {

@@ -3,7 +3,7 @@ import path from "node:path";
 import { entriesOf } from "../../cli/base/tools/cache";
 import { chartIn } from "../../cli/base/tools/chart";
 import { isChart, programsOf, toolNames, toolOf } from "../../cli/base/tools/recipes";
-import { packageDirectory } from "../../config/base/root";
+import { packageDirectory } from "../../base/root";
 
 /** Fills a directory for `HYBRID_CACHE` with the tools of this checkout. Nothing is downloaded or built. */
 export function fillToolCache(HYBRID_CACHE: string): void {

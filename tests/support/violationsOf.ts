@@ -1,7 +1,7 @@
 import * as policy from "@pulumi/policy";
 import { programInputs } from "../../policies/engine/program";
 import type { rules } from "../../policies/rules";
-import { withoutNulls } from "../../config/base/values";
+import { withoutNulls } from "../../base/values";
 
 /** The package exports both without type declarations. */
 const { UnknownValueError, unknownCheckingProxy } = policy as unknown as {

@@ -7,7 +7,7 @@ import {
   objectAt,
   objectsAt,
   textAt,
-} from "../../config/base/json";
+} from "../../base/json";
 import type { Pod, Protocol } from "./ciliumPolicies";
 
 /* The pods of rendered objects, and the addresses that their configuration names. */

@@ -1,8 +1,8 @@
 import { globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { runSync } from "../../config/base/processes";
-import { root } from "../../config/base/root";
+import { runSync } from "../../base/processes";
+import { root } from "../../base/root";
 import { changesSince } from "../affected/changes";
 import { reachIn } from "../affected/reach";
 import { choose } from "../affected/selection";
@@ -61,9 +61,9 @@ describe("the selection", () => {
     cli: 'const run = await import("../cli/a");',
     process: 'import { spawn } from "node:child_process";',
     page: 'import "node:fs"; read(path.join(root, "docs", "a.md"));',
-    text: 'import "node:fs"; read(`${root}/drills/a.ts`);',
+    text: 'import "node:fs"; read(`${root}/tests/drills/a.ts`);',
     listing: 'globSync("**/*.ts", { cwd: root });',
-    lab: 'import "../features/a/lab";',
+    lab: 'import "../platform/features/a/lab";',
   };
   const names = Object.keys(tests);
   const fileOf = (name: string): string => `tests/${name}.test.ts`;
@@ -71,16 +71,16 @@ describe("the selection", () => {
   it.each([
     ["catalog/a.ts", "config pack cli process text listing lab"],
     ["policies/deleted.ts", "pack cli process text listing lab"],
-    ["components/script.sh", "cli process text listing lab"],
+    ["components/script.sh", "pack cli process text listing lab"],
     ["cli/a.ts", "cli process text listing lab"],
-    ["features/a/lab.ts", "text listing lab"],
-    ["features/a/drill/main.ts", "text listing"],
+    ["platform/features/a/lab.ts", "text listing lab"],
+    ["tests/drills/features/a/main.ts", "text listing"],
     ["docs/pulumi/ci/deploy.yml", "page listing"],
     ["policies/README.md", "page listing"],
     [fileOf("config"), "config listing"],
     [fileOf("deleted"), "listing"],
     ["tests/support/pack.ts", names.join(" ")],
-    ["features/a/tests/support.ts", names.join(" ")],
+    ["platform/features/a/tests/support.ts", names.join(" ")],
     ["new-folder/a.ts", names.join(" ")],
     ["Makefile", names.join(" ")],
   ])("for %s is: %s", (changed, expected) => {
@@ -90,7 +90,7 @@ describe("the selection", () => {
       "policies/index.ts": "",
       "config/a.ts": "",
       "cli/a.ts": "",
-      "features/a/lab.ts": "",
+      "platform/features/a/lab.ts": "",
     });
     const chosen = choose([changed], names.map(fileOf), reachIn(tree)).flatMap(
       (choice) => choice.tests,
@@ -108,9 +108,9 @@ describe("in this tree", () => {
     ["tests/cli/screens.test.ts", "docs"],
     ["tests/policies/readme.test.ts", "docs"],
     ["tests/config/model/apps/readyMade{,StoredSettings}.test.ts", "docs"],
-    ["drills/tests/runbooks/pages.test.ts", "docs"],
+    ["tests/drills/tests/runbooks/pages.test.ts", "docs"],
     ["tests/cli/commandLine/offline.test.ts", "lab"],
-    ["features/gitops/tests/manual.test.ts", "drills"],
+    ["platform/features/gitops/tests/manual.test.ts", "drills"],
   ])("%s runs after a change of %s", (pattern, subject) => {
     const tests = globSync(pattern, { cwd: root });
     expect(tests).not.toHaveLength(0);

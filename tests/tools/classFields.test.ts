@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { root } from "../../config/base/root";
+import { root } from "../../base/root";
 
 /* Pulumi's constructor sets the outputs of a resource. The subclass only declares them. */
 

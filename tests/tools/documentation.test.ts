@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { root } from "../../config/base/root";
+import { root } from "../../base/root";
 import { files as packed, version } from "../../package.json";
 
 const notOurs = /(^|\/)(\.(?!github)[^/]*|node_modules|bin|dist)(\/|$)/;

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { runSync } from "../../config/base/processes";
-import { root } from "../../config/base/root";
+import { runSync } from "../../base/processes";
+import { root } from "../../base/root";
 
 it.each([
   [

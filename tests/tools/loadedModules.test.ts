@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import path from "node:path";
-import { root } from "../../config/base/root";
+import { root } from "../../base/root";
 import { dummySecrets } from "../../simulation/engine/dummyStack";
 import { exampleInput } from "../support/examples";
 
@@ -42,12 +42,12 @@ function loadedFiles(sections: object): readonly string[] {
 const definition = /\/(index|schema|chart|images|privileges|login\/requests|login\/provider)\.ts$/;
 
 const optionalParts = [
-  "app",
-  "galeraDns",
-  "gpuInference",
-  "home/proxy",
-  "services/providerDns",
-].map((name) => path.relative(root, require.resolve(`../../components/${name}`)));
+  "platform/apps/components/app",
+  "components/galeraDns",
+  "components/gpuInference",
+  "platform/homeAccess/components/proxy",
+  "components/galeraDns/providerDns",
+].map((name) => path.relative(root, require.resolve(`../../${name}`)));
 
 it.each([
   ["one-vps", "@pulumi/hcloud"],
@@ -55,7 +55,9 @@ it.each([
 ])("the example %s loads no part that is off, and of the vendors only %s", (name, sdk) => {
   const files = loadedFiles(exampleInput(name));
   expect({
-    features: files.filter((file) => file.startsWith("features/") && !definition.test(file)),
+    features: files.filter(
+      (file) => file.startsWith("platform/features/") && !definition.test(file),
+    ),
     parts: files.filter((file) => optionalParts.includes(file)),
     vendors: files.flatMap(
       (file) => /@\w+\/(?:hcloud|pulumi-proxmoxve)(?=\/index)/.exec(file) ?? [],

@@ -3,7 +3,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from
 import { symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { root } from "../../config/base/root";
+import { root } from "../../base/root";
 
 /* The real Makefile in a checkout whose programs only record their arguments. */
 

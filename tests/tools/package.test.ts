@@ -13,8 +13,8 @@ import {
 import { writeProjectFiles } from "../../cli/deploy/interview/project";
 import { projectFiles } from "../../cli/stack/project/templates";
 import { readOverrides } from "../../cli/deploy/guard/overrides";
-import { packageDirectory, projectDirectory, root } from "../../config/base/root";
-import { supportedNode } from "../../config/base/versions";
+import { packageDirectory, projectDirectory, root } from "../../base/root";
+import { supportedNode } from "../../base/versions";
 import manifest from "../../package.json";
 import tsconfig from "../../tsconfig.json";
 
@@ -69,7 +69,10 @@ describe("the modules of the package", () => {
       "lab/supervisor/main",
     ];
     expect(files).toEqual(expect.arrayContaining(names.map((name) => `lib/${name}.js`)));
-    const scripts = ["components/vault/initialize.sh", "features/login/authentik/apply.py"];
+    const scripts = [
+      "components/vault/initialize.sh",
+      "platform/features/login/authentik/apply.py",
+    ];
     expect(files).toEqual(expect.arrayContaining(scripts.map((name) => `lib/${name}`)));
   });
 
@@ -85,8 +88,8 @@ describe("the modules of the package", () => {
 
   it.each([
     [
-      'import "./drills/grounds/cluster/stage";',
-      "api.ts → drills/grounds/cluster/stage.ts: the package has neither",
+      'import "./tests/drills/grounds/cluster/stage";',
+      "api.ts → tests/drills/grounds/cluster/stage.ts: the package has neither",
     ],
     ['import "fast-check";', "api.ts: imports fast-check, which the package does not install"],
   ])("must not contain %s", (source, message) => {
@@ -94,10 +97,10 @@ describe("the modules of the package", () => {
       cpSync(path.join(root, name), path.join(directory, name), { recursive: true });
     }
     symlinkSync(path.join(root, "node_modules"), path.join(directory, "node_modules"));
-    for (const name of ["features", "sdks/talos"]) {
+    for (const name of ["platform/features", "sdks/talos"]) {
       write(`${name}/index.ts`, "");
     }
-    write("drills/grounds/cluster/stage.ts", "");
+    write("tests/drills/grounds/cluster/stage.ts", "");
     write("api.ts", source);
     expect(compile(directory).error).toContain(message);
   });

@@ -1,8 +1,8 @@
 import { cpSync, mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { runSync } from "../../config/base/processes";
-import { root } from "../../config/base/root";
+import { runSync } from "../../base/processes";
+import { root } from "../../base/root";
 
 const clone = realpathSync(mkdtempSync(path.join(tmpdir(), "hybrid clone-")));
 const script = path.join(clone, "tools", "packageUrl.sh");

@@ -6,11 +6,11 @@ import { plugins } from "../../catalog/plugins";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { generatorContract, pluginLibrary } from "../../config/model/nodes/talosLibrary";
-import { oldestEngine, oldestSafeEngine } from "../../config/base/pulumi/engineVersion";
-import { isOlder } from "../../config/base/versions";
+import { oldestEngine, oldestSafeEngine } from "../../base/pulumi/engineVersion";
+import { isOlder } from "../../base/versions";
 import { talosctlFor } from "../../catalog/talosVersions";
-import { images as monitoringImages } from "../../features/monitoring/images";
-import { knativeOperator } from "../../features/serverless/chart";
+import { images as monitoringImages } from "../../platform/features/monitoring/images";
+import { knativeOperator } from "../../platform/features/serverless/chart";
 import { version as talosPlugin } from "../../sdks/talos/plugin";
 
 const root = path.resolve(__dirname, "..", "..");

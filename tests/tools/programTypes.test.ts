@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { root } from "../../config/base/root";
+import { root } from "../../base/root";
 
 /* A clone with a stub for tsc, which rejects the word "wrong" in custom/. */
 
@@ -35,10 +35,13 @@ function check(): string {
 
 beforeEach(() => {
   checkout = mkdtempSync(path.join(tmpdir(), "hybrid types "));
-  for (const name of ". catalog components config features migrations policies sdks".split(" ")) {
+  for (const name of ". base catalog components config migrations platform policies sdks".split(
+    " ",
+  )) {
     write(`${name}/index.ts`, "");
   }
-  for (const name of ["api.ts", "package-lock.json", "tsconfig.json"]) write(name, "{}");
+  for (const name of ["api.ts", "program.ts", "package-lock.json", "tsconfig.json"])
+    write(name, "{}");
   for (const name of ["programTypes.sh", "step.sh", "tsconfig.program.json"]) {
     cpSync(path.join(root, "tools/scripts", name), path.join(checkout, "tools/scripts", name));
   }

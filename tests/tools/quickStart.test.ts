@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { root } from "../../config/base/root";
+import { root } from "../../base/root";
 import { dependencies } from "../../package.json";
 
 const output = (script: string): string =>

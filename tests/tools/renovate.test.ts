@@ -3,8 +3,8 @@ import { parse } from "yaml";
 import { type InstalledChart, charts } from "../../catalog";
 import { gatewayApiVersion } from "../../catalog/gatewayApi";
 import { defaultVersions, images, vaultImages } from "../../catalog/images";
-import { isList, isObject, type Json, textAt } from "../../config/base/json";
-import { features } from "../../features";
+import { isList, isObject, type Json, textAt } from "../../base/json";
+import { features } from "../../platform/features";
 import { version as talosPlugin } from "../../sdks/talos/plugin";
 import { everything, recordGraph } from "../support/programGraph";
 import {
@@ -123,7 +123,7 @@ it("finds the defaults of the stack file, the Gateway API and the Talos plugin",
 
 it("finds the Keycloak of the drill", () => {
   const keycloak = { name: "org.keycloak:keycloak-quarkus-dist", datasource: "maven" };
-  expect(dependenciesIn("features/login/drill/keycloak.sh")).toMatchObject([keycloak]);
+  expect(dependenciesIn("tests/drills/features/login/keycloak.sh")).toMatchObject([keycloak]);
 });
 
 it("reads every package.json, go.mod and pipeline", () => {
@@ -172,7 +172,9 @@ it("finds the pins in a new folder of features, but not in its tests", () => {
     tag: "v3.0.0",
     other: "4.0.0",`;
   expect(
-    dependenciesIn("features/new/chart.ts", text).map((one) => `${one.name} ${one.version}`),
+    dependenciesIn("platform/features/new/chart.ts", text).map(
+      (one) => `${one.name} ${one.version}`,
+    ),
   ).toEqual(["example.org/charts/a 1.0.0", "example.org/b 2.0.0", "example.org/c v3.0.0"]);
-  expect(dependenciesIn("features/new/tests/chart.test.ts", text)).toEqual([]);
+  expect(dependenciesIn("platform/features/new/tests/chart.test.ts", text)).toEqual([]);
 });

@@ -5,16 +5,16 @@ import { defaultVersions, images, vaultImages } from "../../catalog/images";
 import { nodeAdvisory } from "../../cli/base/tools/nodeAdvisory";
 import { toolOf } from "../../cli/base/tools/recipes";
 import { completeWord } from "../../cli/commands/completion/definition";
-import { type JsonObject, textAt } from "../../config/base/json";
-import { packageDirectory } from "../../config/base/root";
-import { isOlder, tagOf } from "../../config/base/versions";
-import { image as seaweedFs } from "../../features/buckets/server";
-import { runnerImage } from "../../features/gitlabCi/runner";
-import { imageTag as harbor } from "../../features/harbor/chart";
-import { image as authentik } from "../../features/login/authentik/chart";
-import { images as monitoring } from "../../features/monitoring/images";
-import { nucleiImage } from "../../features/scan/job";
-import { images as serverless } from "../../features/serverless/chart";
+import { type JsonObject, textAt } from "../../base/json";
+import { packageDirectory } from "../../base/root";
+import { isOlder, tagOf } from "../../base/versions";
+import { image as seaweedFs } from "../../platform/features/buckets/server";
+import { runnerImage } from "../../platform/features/gitlabCi/runner";
+import { imageTag as harbor } from "../../platform/features/harbor/chart";
+import { image as authentik } from "../../platform/features/login/authentik/chart";
+import { images as monitoring } from "../../platform/features/monitoring/images";
+import { nucleiImage } from "../../platform/features/scan/job";
+import { images as serverless } from "../../platform/features/serverless/chart";
 
 it.each([
   ["Authentik", "2026.8.7", "CVE-2026-160086", authentik.tag],

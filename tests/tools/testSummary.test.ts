@@ -1,8 +1,8 @@
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { run } from "../../config/base/processes";
-import { root } from "../../config/base/root";
+import { run } from "../../base/processes";
+import { root } from "../../base/root";
 
 const cwd = mkdtempSync(path.join(tmpdir(), "summary-"));
 afterAll(() => {

@@ -1,8 +1,8 @@
 import { accessSync, constants, globSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/json";
-import { root } from "../../config/base/root";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../base/json";
+import { root } from "../../base/root";
 import manifest from "../../package.json";
 import { parseWords, wordsOf } from "../support/commandLine";
 import { projectText } from "../support/renovate";

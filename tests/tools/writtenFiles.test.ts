@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { projectFiles } from "../../cli/stack/project/templates";
-import { root } from "../../config/base/root";
+import { root } from "../../base/root";
 
 /** Files without a key or data of the owner. An export of the state has its secrets encrypted. */
 const harmless: readonly RegExp[] = [

@@ -26,12 +26,14 @@ const publicModules = () =>
 const entryPoints = () => [
   "cli/main.ts",
   "policies/index.ts",
-  ...filesIn("features").filter((file) =>
-    /^features\/[^/]+\/(component|rules|doctor|command|purge|backup|loss|up|lab)\.ts$/.test(file),
+  ...filesIn("platform/features").filter((file) =>
+    /^platform\/features\/[^/]+\/(component|rules|doctor|command|purge|backup|loss|up|lab)\.ts$/.test(
+      file,
+    ),
   ),
 ];
 
-const isTestCode = (file) => /(^|\/)(tests|drills?)(\/|\.ts$)/.test(file);
+const isTestCode = (file) => /(^|\/)tests\//.test(file);
 
 /** Files that the package has at the same path as a clone. All others are in lib/. */
 const staysInPlace = (file) => file === "package.json" || file.startsWith("tools/");
@@ -87,10 +89,10 @@ function requiredNames(code) {
   return names;
 }
 
-/** A file that `program()` of config/base/root.ts starts as a process. */
+/** A file that `program()` of base/root.ts starts as a process. */
 const startedFile = /"((?:cli|lab|simulation)\/[\w/]+\.ts)"/g;
 
-/** A script that `scriptFile()` of config/base/kubernetes/scriptFile.ts reads beside its module. */
+/** A script that `scriptFile()` of base/kubernetes/scriptFile.ts reads beside its module. */
 const scriptBeside = /\bscriptFile\(\s*__dirname,\s*"([\w.]+)"/g;
 
 /**

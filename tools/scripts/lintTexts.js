@@ -2,23 +2,23 @@
 /* Lints what Oxlint and ShellCheck cannot: the commands in pages and messages, the version of Bash, and the names of releases. */
 const { globSync, readFileSync } = require("node:fs");
 
-const exclude = (name) => /(^|\/)(node_modules|tests)$/.test(name);
+const exclude = (name) => /(^|\/)node_modules$|\/tests$/.test(name);
 const texts = globSync(
   [
     "{README,CONTRIBUTING}.md",
     "*.yaml",
     "{docs,examples,policies}/**/*.{md,yml,yaml}",
-    "{cli,components,config,drills,features,lab,migrations,policies,simulation}/**/*.ts",
+    "{base,cli,components,config,lab,migrations,platform,policies,simulation,tests/drills}/**/*.ts",
   ],
   { exclude },
 );
 
 const outsideMigrations = globSync(
   [
-    "{api,index}.ts",
-    "{catalog,cli,components,config,features,lab,policies,simulation,tools}/**/*.{ts,js,sh,py}",
+    "{api,index,program}.ts",
+    "{base,catalog,cli,components,config,lab,platform,policies,simulation,tools}/**/*.{ts,js,sh,py}",
   ],
-  { exclude: (name) => exclude(name) || /(^|\/)(drill(\.ts)?|lintTexts\.js)$/.test(name) },
+  { exclude: (name) => exclude(name) || name.endsWith("lintTexts.js") },
 );
 
 const rules = [

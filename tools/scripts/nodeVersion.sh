@@ -1,5 +1,5 @@
 #!/usr/bin/env sh
-# Fails unless the Node on PATH can run hybrid. config/base/versions.ts has the same range.
+# Fails unless the Node on PATH can run hybrid. base/versions.ts has the same range.
 version=$(node --version 2>/dev/null) || version=none
 case $version in
 none | v?.* | v1?.* | v2[0-5].*)

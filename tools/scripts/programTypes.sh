@@ -2,7 +2,7 @@
 # Checks the types of the program, the policy pack and custom/ before a preview. The check takes longer than
 # the preview, so it skips sources that are as they were cloned, or that have passed it.
 set -eu
-sources=(index.ts api.ts catalog components config features migrations policies sdks package-lock.json tsconfig.json tools/scripts/tsconfig.program.json)
+sources=(index.ts api.ts program.ts base catalog components config migrations platform policies sdks package-lock.json tsconfig.json tools/scripts/tsconfig.program.json)
 passed=.tools/cache/program-types
 
 local_changes() {

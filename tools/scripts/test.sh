@@ -52,7 +52,7 @@ lab)
   ;;
 clusters)
   tools/scripts/packages.sh clusters
-  node start.js drills/harness/runner/main.ts --totals "$log/drills.json"
+  node start.js tests/drills/harness/runner/main.ts --totals "$log/drills.json"
   code=$?
   ((code < 128)) || exit "$code"
   [[ -e $log/drills.json ]] || echo drills >>"$log/failed-checks"

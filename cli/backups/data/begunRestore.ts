@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { tryParseJson } from "../../../config/base/json";
+import { tryParseJson } from "../../../base/json";
 
 /** On the workloads that `hybrid app restore` has stopped, from its first write until they start again. */
 export const begunAnnotation = "hybrid.cluster/restore";

@@ -1,6 +1,6 @@
-import { repositoriesFolder } from "../../../config/model/backups/server";
+import { repositoriesFolder } from "../../../platform/backups/model/server";
 import type { BucketSettings } from "../../../config/sections/bucket";
-import { oldRepositoriesFolder } from "../../../migrations/backups/oldRepositories";
+import { oldRepositoriesFolder } from "../../../migrations/platform/oldRepositories";
 import type { BucketClient } from "../../stack/bucket/bucket";
 import type { Backup } from "./holder";
 

@@ -5,10 +5,10 @@ import {
   bucketSaveScript,
   bucketTestScript,
   bucketVerifyScript,
-} from "../../../components/backup/buckets/scripts";
-import { bucketJobName } from "../../../config/model/backups/buckets";
-import { objectAt } from "../../../config/base/json";
-import type { CronJob } from "../../../config/base/kubernetes/kinds/builtIn";
+} from "../../../platform/backups/components/buckets/scripts";
+import { bucketJobName } from "../../../platform/backups/model/buckets";
+import { objectAt } from "../../../base/json";
+import type { CronJob } from "../../../base/kubernetes/kinds/builtIn";
 import { printable } from "../../base/terminal/printable";
 import { Application } from "../../stack/cluster/application";
 import { claimsOfCronJob } from "../../stack/cluster/cronJob";

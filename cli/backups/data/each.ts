@@ -1,6 +1,6 @@
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import type { Progress } from "../../base/terminal/progress";
-import { inParallel } from "../../../config/base/inParallel";
+import { inParallel } from "../../../base/inParallel";
 import type { Holder, Log } from "./holder";
 import { titleOf } from "./text";
 

@@ -1,6 +1,6 @@
-import { appsIn } from "../../../config/model/apps/resolved";
-import { savedDirectoriesOf } from "../../../config/model/backups/shareBackups";
-import { inventoryOf, otherDirectories } from "../../../config/model/backups/inventory";
+import { appsIn } from "../../../platform/apps/model/resolved";
+import { savedDirectoriesOf } from "../../../platform/backups/model/shareBackups";
+import { inventoryOf, otherDirectories } from "../../../platform/backups/model/inventory";
 import type { DataEntry } from "../../../config/model/backups/dataEntry";
 import type { Settings } from "../../../config/sections/settings";
 import { savedClaimName } from "../../../config/model/storage/sharedVolume";

@@ -1,5 +1,5 @@
-import type { Json, JsonObject } from "../../../config/base/json";
-import type { OldRepositoryMark } from "../../../migrations/backups/oldRepositories";
+import type { Json, JsonObject } from "../../../base/json";
+import type { OldRepositoryMark } from "../../../migrations/platform/oldRepositories";
 import type { ClusterWork } from "../../stack/cluster/application";
 import type { StackContext } from "../../stack/context";
 

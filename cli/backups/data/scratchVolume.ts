@@ -1,17 +1,17 @@
-import { nodeAnnotation } from "../../../components/backup/claims/search";
-import { FixableError } from "../../../config/base/fixableError";
-import { backupMark } from "../../../config/model/cluster/claimBackups";
-import { objectAt } from "../../../config/base/json";
+import { nodeAnnotation } from "../../../platform/backups/components/claims/search";
+import { FixableError } from "../../../base/fixableError";
+import { backupMark } from "../../../platform/backups/model/claimBackups";
+import { objectAt } from "../../../base/json";
 import type {
   Job,
   PersistentVolumeClaim,
   ResourceQuota,
   StorageClass,
-} from "../../../config/base/kubernetes/kinds/builtIn";
-import { messageOf } from "../../../config/base/messageOf";
+} from "../../../base/kubernetes/kinds/builtIn";
+import { messageOf } from "../../../base/messageOf";
 import { allowanceManager, quotaKeys } from "../../../config/model/storage/allowanceQuota";
 import { csiDrivers, siteOfClass } from "../../../config/model/storage/volumeClasses";
-import { parseQuantity } from "../../../config/base/quantity";
+import { parseQuantity } from "../../../base/quantity";
 import { sharedStorageClass } from "../../../config/sections/sharedStorage";
 import { NotYet, Wait, WaitTimeoutError } from "../../base/wait";
 import { Application } from "../../stack/cluster/application";

@@ -1,5 +1,5 @@
-import { featureFile } from "../../../config/model/features/featureFile";
-import { messageOf } from "../../../config/base/messageOf";
+import { featureFile } from "../../../platform/plans/featureFile";
+import { messageOf } from "../../../base/messageOf";
 import type { Settings } from "../../../config/sections/settings";
 import { appVolumes } from "../volumes/volumes";
 import { foundClaims } from "./claims/holders";

@@ -1,4 +1,4 @@
-import { FixableError } from "../../../config/base/fixableError";
+import { FixableError } from "../../../base/fixableError";
 import { UsageError } from "../../base/command/exitCodes";
 import { parseTime, readTime } from "../../base/time";
 import type { Backup } from "./holder";

@@ -1,5 +1,9 @@
-import { listSeriesScript, type SeriesKind, undoHost } from "../../../components/backup/series";
-import type { JsonObject } from "../../../config/base/json";
+import {
+  listSeriesScript,
+  type SeriesKind,
+  undoHost,
+} from "../../../platform/backups/components/series";
+import type { JsonObject } from "../../../base/json";
 import type { Application } from "../../stack/cluster/application";
 import type { JobOptions } from "../../stack/cluster/jobStep";
 import {

@@ -1,9 +1,9 @@
-import { backedUpPaths } from "../../../components/apps/volumeBackup";
-import { appsIn } from "../../../config/model/apps/resolved";
+import { backedUpPaths } from "../../../platform/apps/components/volumeBackup";
+import { appsIn } from "../../../platform/apps/model/resolved";
 import { backupPrefix } from "../../../config/model/backups/destination";
 import { ownBuckets, settingOf } from "../../../config/sections/backup";
 import type { BucketSettings } from "../../../config/sections/bucket";
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import type { Settings } from "../../../config/sections/settings";
 import { platformJobs } from "../jobs";
 import { bucketFiles, type Lister, snapshotFiles } from "./bucketFiles";

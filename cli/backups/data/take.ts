@@ -1,4 +1,4 @@
-import { FixableError } from "../../../config/base/fixableError";
+import { FixableError } from "../../../base/fixableError";
 import { sizeText } from "../../base/terminal/amounts";
 import type { Progress } from "../../base/terminal/progress";
 import { forEachHolder, type HolderOutcome, type Task } from "./each";

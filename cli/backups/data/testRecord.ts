@@ -1,5 +1,5 @@
 import { backupNamespace } from "../../../config/model/backups/volumeServers";
-import type { ConfigMap } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { ConfigMap } from "../../../base/kubernetes/kinds/builtIn";
 import type { StackContext } from "../../stack/context";
 
 /* The results of `hybrid backup --test`: a ConfigMap with `<outcome> <time>` for each owner. */

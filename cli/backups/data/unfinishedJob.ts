@@ -2,8 +2,8 @@ import {
   type CopyMark,
   copyMarkOf,
   unfinishedJobError,
-} from "../../../config/deployed/apps/copyMark";
-import type { CronJob, Deployment } from "../../../config/base/kubernetes/kinds/builtIn";
+} from "../../../platform/apps/deployed/copyMark";
+import type { CronJob, Deployment } from "../../../base/kubernetes/kinds/builtIn";
 import type { Application } from "../../stack/cluster/application";
 import { Workloads } from "./workloads";
 

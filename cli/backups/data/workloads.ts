@@ -1,11 +1,6 @@
-import { restoringAnnotation, stoppedAnnotation } from "../../../config/model/apps/stopped";
-import type { JsonObject } from "../../../config/base/json";
-import type {
-  CronJob,
-  Deployment,
-  Pod,
-  StatefulSet,
-} from "../../../config/base/kubernetes/kinds/builtIn";
+import { restoringAnnotation, stoppedAnnotation } from "../../../platform/apps/model/stopped";
+import type { JsonObject } from "../../../base/json";
+import type { CronJob, Deployment, Pod, StatefulSet } from "../../../base/kubernetes/kinds/builtIn";
 import { isLeftByUnmarkedRestore } from "../../../migrations/operations/unmarkedRestore";
 import { NotYet } from "../../base/wait";
 import type { Application } from "../../stack/cluster/application";

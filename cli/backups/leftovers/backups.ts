@@ -1,6 +1,6 @@
-import { repositoriesFolder } from "../../../config/model/backups/server";
+import { repositoriesFolder } from "../../../platform/backups/model/server";
 import type { BucketSettings } from "../../../config/sections/bucket";
-import { oldRepositoryOf } from "../../../migrations/backups/oldRepositories";
+import { oldRepositoryOf } from "../../../migrations/platform/oldRepositories";
 import type { Folder } from "../../stack/bucket/bucket";
 import type { Leftover, LeftoverSearch, PurgeContext } from "./leftover";
 

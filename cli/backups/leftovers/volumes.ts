@@ -1,5 +1,5 @@
-import { ignoreNotFound } from "../../../components/kubernetes/connection";
-import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
+import { ignoreNotFound } from "../../../components/shared/kubernetes/connection";
+import type { PersistentVolume } from "../../../base/kubernetes/kinds/builtIn";
 import type { ClusterWork } from "../../stack/cluster/application";
 import { annotationOf, nameOf, storageClassOf } from "../../stack/cluster/objects";
 import { removeAndWait, waitUntilGone } from "../../stack/cluster/waits";

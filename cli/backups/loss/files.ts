@@ -1,9 +1,9 @@
 import { gunzipSync } from "node:zlib";
-import { noRepository } from "../../../components/backup/client";
-import { FixableError } from "../../../config/base/fixableError";
-import { repositoriesFolder } from "../../../config/model/backups/server";
+import { noRepository } from "../../../platform/backups/components/client";
+import { FixableError } from "../../../base/fixableError";
+import { repositoriesFolder } from "../../../platform/backups/model/server";
 import type { BucketSettings } from "../../../config/sections/bucket";
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import { bucketFiles } from "../data/bucketFiles";
 import type { Backup, Holder, Log } from "../data/holder";
 import { regularOf } from "../data/selection";

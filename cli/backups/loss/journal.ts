@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
-import { FixableError } from "../../../config/base/fixableError";
-import { journalName } from "../../../config/base/pulumi/restoreRun";
-import { messageOf } from "../../../config/base/messageOf";
-import { replaceFile } from "../../../config/base/replaceFile";
+import { FixableError } from "../../../base/fixableError";
+import { journalName } from "../../../config/run/restoreRun";
+import { messageOf } from "../../../base/messageOf";
+import { replaceFile } from "../../../base/replaceFile";
 import { withAllLists } from "../../../migrations/operations/restorePlan";
 import type { Invocation } from "../../stack/command";
 import type { Recovery } from "./record";

@@ -1,9 +1,9 @@
 import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
-import { ApiError } from "../../../components/kubernetes/connection";
-import { FixableError } from "../../../config/base/fixableError";
-import { recordName, recordNamespace } from "../../../config/base/pulumi/restoreRun";
-import type { Lease } from "../../../config/base/kubernetes/kinds/builtIn";
+import { ApiError } from "../../../components/shared/kubernetes/connection";
+import { FixableError } from "../../../base/fixableError";
+import { recordName, recordNamespace } from "../../../config/run/restoreRun";
+import type { Lease } from "../../../base/kubernetes/kinds/builtIn";
 import { printable } from "../../base/terminal/printable";
 import { NotYet } from "../../base/wait";
 import type { ClusterWork } from "../../stack/cluster/application";

@@ -1,11 +1,11 @@
-import { databaseLabel } from "../../../config/model/cluster/claimBackups";
-import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
-import type { PostgresCluster } from "../../../config/base/kubernetes/kinds/cloudNativePg";
+import { databaseLabel } from "../../../platform/backups/model/claimBackups";
+import type { KubernetesObject } from "../../../base/kubernetes/kinds/live";
+import type { PostgresCluster } from "../../../base/kubernetes/kinds/cloudNativePg";
 import type {
   Namespace,
   PersistentVolume,
   PersistentVolumeClaim,
-} from "../../../config/base/kubernetes/kinds/builtIn";
+} from "../../../base/kubernetes/kinds/builtIn";
 import { labelOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
 import type { Backup, BackupContext } from "../data/holder";
 

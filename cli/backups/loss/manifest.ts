@@ -1,7 +1,7 @@
-import { ignoreNotFound } from "../../../components/kubernetes/connection";
-import { type Json, type JsonObject, mergeJson, objectAt } from "../../../config/base/json";
-import type { Service } from "../../../config/base/kubernetes/kinds/builtIn";
-import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
+import { ignoreNotFound } from "../../../components/shared/kubernetes/connection";
+import { type Json, type JsonObject, mergeJson, objectAt } from "../../../base/json";
+import type { Service } from "../../../base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../base/kubernetes/kinds/live";
 import { allowanceLabel } from "../../../config/model/storage/allowanceQuota";
 import { nameOf, namespaceOf, uidOf } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";

@@ -1,16 +1,16 @@
-import { FixableError } from "../../../config/base/fixableError";
+import { FixableError } from "../../../base/fixableError";
 import {
   endStep,
   recordName,
   recordNamespace,
   recordPath as path,
-} from "../../../config/base/pulumi/restoreRun";
-import type { PostgresCluster } from "../../../config/base/kubernetes/kinds/cloudNativePg";
+} from "../../../config/run/restoreRun";
+import type { PostgresCluster } from "../../../base/kubernetes/kinds/cloudNativePg";
 import type {
   ConfigMap,
   Namespace,
   PersistentVolumeClaim,
-} from "../../../config/base/kubernetes/kinds/builtIn";
+} from "../../../base/kubernetes/kinds/builtIn";
 import { withAllLists } from "../../../migrations/operations/restorePlan";
 import type { Cluster } from "../../stack/cluster/cluster";
 import type { Backup, Holder } from "../data/holder";

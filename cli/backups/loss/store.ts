@@ -1,4 +1,4 @@
-import type { JsonObject } from "../../../config/base/json";
+import type { JsonObject } from "../../../base/json";
 import type { Settings } from "../../../config/sections/settings";
 import type { Backup, Holder, Log } from "../data/holder";
 import type { BucketContext, DataContext } from "./loss";

@@ -1,7 +1,7 @@
-import { apiUrl } from "../../../components/certificates/kubeconfig";
-import { ApiError } from "../../../components/kubernetes/connection";
-import { unfinishedRestore } from "../../../config/base/pulumi/restoreRun";
-import { mayConnectTo } from "../../../config/base/pulumi/simulatedRun";
+import { apiUrl } from "../../../components/shared/certificates/kubeconfig";
+import { ApiError } from "../../../components/shared/kubernetes/connection";
+import { unfinishedRestore } from "../../../config/run/restoreRun";
+import { mayConnectTo } from "../../../config/run/simulatedRun";
 import type { StackContext } from "../../stack/context";
 import { type Place, readJournal } from "./journal";
 import { unfinishedRecovery } from "./record";

@@ -1,8 +1,8 @@
-import { inferenceNamespace, modelsClaim } from "../../../components/inference/names";
-import { appsIn } from "../../../config/model/apps/resolved";
-import { volumeName } from "../../../config/model/apps/names";
+import { inferenceNamespace, modelsClaim } from "../../../components/gpuInference/names";
+import { appsIn } from "../../../platform/apps/model/resolved";
+import { volumeName } from "../../../platform/apps/model/names";
 import { hcloudStorageClass } from "../../../config/model/storage/volumeClasses";
-import { homeClassOfVolume } from "../../../config/model/apps/volumeClasses";
+import { homeClassOfVolume } from "../../../platform/apps/model/volumeClasses";
 import type { Settings } from "../../../config/sections/settings";
 
 interface ClaimSetting {

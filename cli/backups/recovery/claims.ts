@@ -1,9 +1,9 @@
-import { nodeAnnotation } from "../../../components/backup/claims/search";
-import { mergeJson, objectAt } from "../../../config/base/json";
-import { fieldManager } from "../../../config/base/kubernetes/fieldManager";
-import { parseQuantity } from "../../../config/base/quantity";
-import { uniqueBy } from "../../../config/base/uniqueBy";
-import { allowancesOf } from "../../../config/model/apps/allowances";
+import { nodeAnnotation } from "../../../platform/backups/components/claims/search";
+import { mergeJson, objectAt } from "../../../base/json";
+import { fieldManager } from "../../../base/kubernetes/fieldManager";
+import { parseQuantity } from "../../../base/quantity";
+import { uniqueBy } from "../../../base/uniqueBy";
+import { allowancesOf } from "../../../platform/apps/model/allowances";
 import { hetznerClasses, roomOfClaim } from "../../stack/cluster/hetznerClaims";
 import {
   nameOf,

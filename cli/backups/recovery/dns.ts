@@ -3,10 +3,10 @@ import {
   dnsNamespace,
   dumpSuffix,
   galeraPrimary,
-} from "../../../components/dns/names";
-import { synchronizeZones } from "../../../components/dns/synchronize";
-import { FixableError } from "../../../config/base/fixableError";
-import { messageOf } from "../../../config/base/messageOf";
+} from "../../../components/galeraDns/names";
+import { synchronizeZones } from "../../../components/galeraDns/synchronize";
+import { FixableError } from "../../../base/fixableError";
+import { messageOf } from "../../../base/messageOf";
 import { readSealed, timedFiles } from "../loss/files";
 import type { DataContext } from "../loss/loss";
 import type { Store } from "../loss/store";

@@ -1,9 +1,9 @@
-import { databaseSecretSuffix } from "../../../components/backup/claims/pods";
-import { backupLabel } from "../../../components/backup/names";
-import { FixableError } from "../../../config/base/fixableError";
-import { recordName } from "../../../config/base/pulumi/restoreRun";
-import type { JsonObject } from "../../../config/base/json";
-import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
+import { databaseSecretSuffix } from "../../../platform/backups/components/claims/pods";
+import { backupLabel } from "../../../platform/backups/components/names";
+import { FixableError } from "../../../base/fixableError";
+import { recordName } from "../../../config/run/restoreRun";
+import type { JsonObject } from "../../../base/json";
+import type { KubernetesObject } from "../../../base/kubernetes/kinds/live";
 import type {
   DaemonSet,
   Job,
@@ -11,7 +11,7 @@ import type {
   Pod,
   ReplicaSet,
   StatefulSet,
-} from "../../../config/base/kubernetes/kinds/builtIn";
+} from "../../../base/kubernetes/kinds/builtIn";
 import type { Log } from "../data/holder";
 import { clusterOf, type DataContext } from "../loss/loss";
 import { createIfMissing, type Manifest, patch } from "../loss/manifest";

@@ -1,8 +1,8 @@
-import { appsIn } from "../../../config/model/apps/resolved";
+import { appsIn } from "../../../platform/apps/model/resolved";
 import { directoryIn, placeOf } from "../../../config/model/storage/shares";
-import { sharedDirectoriesOf } from "../../../config/model/storage/sharedDirectories";
-import { messageOf } from "../../../config/base/messageOf";
-import { FixableError } from "../../../config/base/fixableError";
+import { sharedDirectoriesOf } from "../../../platform/apps/model/sharedDirectories";
+import { messageOf } from "../../../base/messageOf";
+import { FixableError } from "../../../base/fixableError";
 import type { Settings } from "../../../config/sections/settings";
 import type { Backup } from "../data/holder";
 import { secondsText } from "../data/text";

@@ -1,20 +1,28 @@
-import { snapshotHosts } from "../../../components/backup/snapshotScripts";
-import { backedUpPaths } from "../../../components/apps/volumeBackup";
-import { claimPath, dumpPath, markedTag } from "../../../components/backup/claims/podScripts";
-import { searchSettings } from "../../../components/backup/claims/search";
-import { FixableError } from "../../../config/base/fixableError";
-import { uniqueBy } from "../../../config/base/uniqueBy";
-import { appsIn } from "../../../config/model/apps/resolved";
-import { bucketJobName, bucketRepository, presentTag } from "../../../config/model/backups/buckets";
-import { backupMark, tenantNamespacesOf } from "../../../config/model/cluster/claimBackups";
-import { inventoryOf } from "../../../config/model/backups/inventory";
-import type { PersistentVolumeClaim } from "../../../config/base/kubernetes/kinds/builtIn";
-import { volumeName } from "../../../config/model/apps/names";
+import { snapshotHosts } from "../../../platform/backups/components/snapshotScripts";
+import { backedUpPaths } from "../../../platform/apps/components/volumeBackup";
+import {
+  claimPath,
+  dumpPath,
+  markedTag,
+} from "../../../platform/backups/components/claims/podScripts";
+import { searchSettings } from "../../../platform/backups/components/claims/search";
+import { FixableError } from "../../../base/fixableError";
+import { uniqueBy } from "../../../base/uniqueBy";
+import { appsIn } from "../../../platform/apps/model/resolved";
+import {
+  bucketJobName,
+  bucketRepository,
+  presentTag,
+} from "../../../platform/backups/model/buckets";
+import { backupMark, tenantNamespacesOf } from "../../../platform/backups/model/claimBackups";
+import { inventoryOf } from "../../../platform/backups/model/inventory";
+import type { PersistentVolumeClaim } from "../../../base/kubernetes/kinds/builtIn";
+import { volumeName } from "../../../platform/apps/model/names";
 import { namespaceOwners } from "../../../config/model/cluster/installedParts";
 import type { Settings } from "../../../config/sections/settings";
 import { sharesNamespace } from "../../../config/sections/sharedStorage";
 import { savedNameIn } from "../../../config/model/storage/sharedVolume";
-import { skipPatternsIn } from "../../../config/model/storage/skipPatterns";
+import { skipPatternsIn } from "../../../platform/backups/model/skipPatterns";
 import { isOfUntaggedRun } from "../../../migrations/backups/untaggedSnapshots";
 import { findClaims } from "../data/claims/search";
 import { nearestBackup } from "../data/selection";

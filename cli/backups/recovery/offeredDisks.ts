@@ -1,8 +1,8 @@
-import { recordName } from "../../../config/base/pulumi/restoreRun";
-import { mergeJson, objectAt } from "../../../config/base/json";
-import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
-import { boundPolicy } from "../../../config/base/kubernetes/object";
-import { parseQuantity } from "../../../config/base/quantity";
+import { recordName } from "../../../config/run/restoreRun";
+import { mergeJson, objectAt } from "../../../base/json";
+import type { PersistentVolume } from "../../../base/kubernetes/kinds/builtIn";
+import { boundPolicy } from "../../../base/kubernetes/object";
+import { parseQuantity } from "../../../base/quantity";
 import { nameOf, phaseOf, qualifiedName, requestedSize } from "../../stack/cluster/objects";
 import { handleOfVolume, placeOfHandle, placeOfVolume } from "../../stack/vendors/diskIdentity";
 import { claimOfVolume, type DataContext } from "../loss/loss";

@@ -1,4 +1,4 @@
-import { snapshotTags } from "../../../components/backup/series";
+import { snapshotTags } from "../../../platform/backups/components/series";
 import { formatValue } from "../../../config/problems/problem";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Backup } from "../data/holder";

@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
-import { nodeAnnotation } from "../../../components/backup/claims/search";
-import { appsIn } from "../../../config/model/apps/resolved";
-import { backupMark, tenantNamespacesOf } from "../../../config/model/cluster/claimBackups";
-import { inventoryOf } from "../../../config/model/backups/inventory";
-import type { PersistentVolumeClaim } from "../../../config/base/kubernetes/kinds/builtIn";
-import { messageOf } from "../../../config/base/messageOf";
+import { nodeAnnotation } from "../../../platform/backups/components/claims/search";
+import { appsIn } from "../../../platform/apps/model/resolved";
+import { backupMark, tenantNamespacesOf } from "../../../platform/backups/model/claimBackups";
+import { inventoryOf } from "../../../platform/backups/model/inventory";
+import type { PersistentVolumeClaim } from "../../../base/kubernetes/kinds/builtIn";
+import { messageOf } from "../../../base/messageOf";
 import { csiDrivers } from "../../../config/model/storage/volumeClasses";
 import type { Settings } from "../../../config/sections/settings";
 import { sharesNamespace } from "../../../config/sections/sharedStorage";

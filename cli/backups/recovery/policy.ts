@@ -1,18 +1,18 @@
-import { accountName } from "../../../components/backup/claims/access";
-import { backupLabel } from "../../../components/backup/names";
-import { ApiError } from "../../../components/kubernetes/connection";
-import { databaseLabel } from "../../../config/model/cluster/claimBackups";
+import { accountName } from "../../../platform/backups/components/claims/access";
+import { backupLabel } from "../../../platform/backups/components/names";
+import { ApiError } from "../../../components/shared/kubernetes/connection";
+import { databaseLabel } from "../../../platform/backups/model/claimBackups";
 import { coreNamespaces } from "../../../config/model/cluster/installedParts";
-import { objectsJob } from "../../../config/model/backups/objects";
-import { recordName, recordNamespace } from "../../../config/base/pulumi/restoreRun";
+import { objectsJob } from "../../../platform/backups/model/objects";
+import { recordName, recordNamespace } from "../../../config/run/restoreRun";
 import { backupNamespace } from "../../../config/model/backups/volumeServers";
 import {
   admissionPolicy,
   cel,
   isAmong,
   type Refusal,
-} from "../../../config/base/kubernetes/admissionPolicy";
-import { tenantAccount } from "../../../features/gitops/requests";
+} from "../../../base/kubernetes/admissionPolicy";
+import { tenantAccount } from "../../../platform/features/gitops/requests";
 import type { DataContext } from "../loss/loss";
 import { apply, manifestOf } from "../loss/manifest";
 import { RestoreRecord, steps, type Waiting } from "../loss/record";

@@ -1,14 +1,17 @@
-import { snapshotHosts, volumeDirectory } from "../../../components/backup/snapshotScripts";
-import { clientCredentials } from "../../../components/backup/credentials";
-import { snapshotTags, undoHost } from "../../../components/backup/series";
-import { FixableError } from "../../../config/base/fixableError";
-import { repositoriesFolder } from "../../../config/model/backups/server";
-import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/base/json";
+import {
+  snapshotHosts,
+  volumeDirectory,
+} from "../../../platform/backups/components/snapshotScripts";
+import { clientCredentials } from "../../../platform/backups/components/credentials";
+import { snapshotTags, undoHost } from "../../../platform/backups/components/series";
+import { FixableError } from "../../../base/fixableError";
+import { repositoriesFolder } from "../../../platform/backups/model/server";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../../base/json";
 import {
   oldRepositoriesFolder,
   oldRepositoryOf,
   withOldSnapshots,
-} from "../../../migrations/backups/oldRepositories";
+} from "../../../migrations/platform/oldRepositories";
 import { bucketFiles } from "../data/bucketFiles";
 import type { Backup } from "../data/holder";
 import type { BucketContext } from "../loss/loss";

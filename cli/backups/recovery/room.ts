@@ -1,14 +1,11 @@
-import { ApiError, ignoreNotFound } from "../../../components/kubernetes/connection";
-import { mergeJson, objectAt } from "../../../config/base/json";
-import type {
-  PersistentVolumeClaim,
-  ResourceQuota,
-} from "../../../config/base/kubernetes/kinds/builtIn";
-import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
-import { tenantLabel } from "../../../config/base/kubernetes/tenantLabel";
-import { parseQuantity } from "../../../config/base/quantity";
-import { sum } from "../../../config/base/sum";
-import { valueAt } from "../../../config/base/values";
+import { ApiError, ignoreNotFound } from "../../../components/shared/kubernetes/connection";
+import { mergeJson, objectAt } from "../../../base/json";
+import type { PersistentVolumeClaim, ResourceQuota } from "../../../base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../base/kubernetes/kinds/live";
+import { tenantLabel } from "../../../config/names/tenantLabel";
+import { parseQuantity } from "../../../base/quantity";
+import { sum } from "../../../base/sum";
+import { valueAt } from "../../../base/values";
 import { hasVendor } from "../../../config/model/nodes/topology";
 import {
   allowanceLabel,

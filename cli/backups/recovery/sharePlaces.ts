@@ -1,16 +1,16 @@
 import { posix } from "node:path";
-import { appsIn } from "../../../config/model/apps/resolved";
+import { appsIn } from "../../../platform/apps/model/resolved";
 import { directoryIn, exportsOf, placeOf } from "../../../config/model/storage/shares";
-import { sharedDirectoriesOf } from "../../../config/model/storage/sharedDirectories";
-import { savedDirectoriesOf } from "../../../config/model/backups/shareBackups";
-import { savedDirectoryMark } from "../../../config/model/cluster/claimBackups";
-import { objectAt } from "../../../config/base/json";
+import { sharedDirectoriesOf } from "../../../platform/apps/model/sharedDirectories";
+import { savedDirectoriesOf } from "../../../platform/backups/model/shareBackups";
+import { savedDirectoryMark } from "../../../platform/backups/model/claimBackups";
+import { objectAt } from "../../../base/json";
 import type {
   CronJob,
   Deployment,
   PersistentVolume,
   PodTemplate,
-} from "../../../config/base/kubernetes/kinds/builtIn";
+} from "../../../base/kubernetes/kinds/builtIn";
 import type { Settings } from "../../../config/sections/settings";
 import { type AnyShare, sharedStorageClass } from "../../../config/sections/sharedStorage";
 import { savedClaimName, savedNameIn } from "../../../config/model/storage/sharedVolume";

@@ -1,20 +1,20 @@
 import { posix } from "node:path";
-import { FixableError } from "../../../config/base/fixableError";
+import { FixableError } from "../../../base/fixableError";
 import { isOnMachine, shareKey } from "../../../config/model/storage/machineShares";
-import { appsIn } from "../../../config/model/apps/resolved";
+import { appsIn } from "../../../platform/apps/model/resolved";
 import { exportsOf, machineSharesOf, placeOf } from "../../../config/model/storage/shares";
 import {
   inheritedBackupsOf,
   sharedDirectoriesOf,
-} from "../../../config/model/storage/sharedDirectories";
+} from "../../../platform/apps/model/sharedDirectories";
 import {
   savedDirectoriesOf,
   savedExportsOf,
   unsavedLibrariesOf,
-} from "../../../config/model/backups/shareBackups";
-import { backupMark } from "../../../config/model/cluster/claimBackups";
-import { mergeJson, objectAt } from "../../../config/base/json";
-import type { PersistentVolumeClaim } from "../../../config/base/kubernetes/kinds/builtIn";
+} from "../../../platform/backups/model/shareBackups";
+import { backupMark } from "../../../platform/backups/model/claimBackups";
+import { mergeJson, objectAt } from "../../../base/json";
+import type { PersistentVolumeClaim } from "../../../base/kubernetes/kinds/builtIn";
 import type { Settings } from "../../../config/sections/settings";
 import {
   type AnyShare,
@@ -26,7 +26,7 @@ import {
   savedNameIn,
   sharedClaimName,
 } from "../../../config/model/storage/sharedVolume";
-import { isSkippedBy } from "../../../config/model/storage/skipPatterns";
+import { isSkippedBy } from "../../../platform/backups/model/skipPatterns";
 import type { DataContext, Loss, ShareFate } from "../loss/loss";
 import { manifestOf, patch } from "../loss/manifest";
 import type { LostPart, Recovery, SavedExport, Waiting } from "../loss/record";

@@ -1,14 +1,14 @@
-import { uniqueBy } from "../../../config/base/uniqueBy";
+import { uniqueBy } from "../../../base/uniqueBy";
 import { backupFolder } from "../../../config/model/backups/destination";
-import { objectsSuffix, storagePaths } from "../../../config/model/backups/objects";
-import { type Json, type JsonObject, objectAt, objectsAt } from "../../../config/base/json";
-import type { PersistentVolumeClaim } from "../../../config/base/kubernetes/kinds/builtIn";
-import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
-import type { StateResource } from "../../../config/base/pulumi/state";
+import { objectsSuffix, storagePaths } from "../../../platform/backups/model/objects";
+import { type Json, type JsonObject, objectAt, objectsAt } from "../../../base/json";
+import type { PersistentVolumeClaim } from "../../../base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../base/kubernetes/kinds/live";
+import type { StateResource } from "../../../base/pulumi/state";
 import {
   isTemporaryCluster,
   namespace as databaseNamespace,
-} from "../../../features/postgres/databases";
+} from "../../../platform/features/postgres/databases";
 import { generatedVolumeName } from "../../stack/vendors/diskIdentity";
 import { scratchClaim } from "../data/testRecord";
 import { lastUntil, readSealed, timedFiles } from "../loss/files";

@@ -1,5 +1,5 @@
 import { hasRaftStorage } from "../../../config/model/backups/destination";
-import { featureFile } from "../../../config/model/features/featureFile";
+import { featureFile } from "../../../platform/plans/featureFile";
 import type { Settings } from "../../../config/sections/settings";
 import type { FeatureLoss, Store } from "../loss/store";
 import { dnsStore } from "./dns";

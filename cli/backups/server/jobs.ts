@@ -1,6 +1,6 @@
-import { FixableError } from "../../../config/base/fixableError";
+import { FixableError } from "../../../base/fixableError";
 import { backupNamespace } from "../../../config/model/backups/volumeServers";
-import type { CronJob } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { CronJob } from "../../../base/kubernetes/kinds/builtIn";
 import { Application } from "../../stack/cluster/application";
 import { runStep } from "../../stack/cluster/job";
 import type { JobOptions } from "../../stack/cluster/jobStep";
@@ -16,7 +16,7 @@ export async function serverTemplate({ name, cluster }: Application): Promise<Cr
   );
 }
 
-/** Runs a script of `components/backup/scripts.ts` on the repository of an application. */
+/** Runs a script of `platform/backups/components/scripts.ts` on the repository of an application. */
 export const runBesideServer = (app: Application, step: JobOptions): Promise<readonly string[]> =>
   runStep(new Application(app, backupNamespace, app.log), {
     ...step,

@@ -1,13 +1,8 @@
-import { type Connection, ignoreNotFound } from "../../../components/kubernetes/connection";
-import { maintenanceName } from "../../../config/model/backups/server";
+import { type Connection, ignoreNotFound } from "../../../components/shared/kubernetes/connection";
+import { maintenanceName } from "../../../platform/backups/model/server";
 import { backupNamespace } from "../../../config/model/backups/volumeServers";
-import { objectAt, objectsAt } from "../../../config/base/json";
-import type {
-  ContainerStatus,
-  CronJob,
-  Job,
-  Pod,
-} from "../../../config/base/kubernetes/kinds/builtIn";
+import { objectAt, objectsAt } from "../../../base/json";
+import type { ContainerStatus, CronJob, Job, Pod } from "../../../base/kubernetes/kinds/builtIn";
 import { annotationOf, labelOf, nameOf } from "../../stack/cluster/objects";
 
 type Requests = Pick<Connection, "ask">;

@@ -1,10 +1,10 @@
-import { besideServer } from "../../../components/backup/scripts";
-import { ApiError } from "../../../components/kubernetes/connection";
+import { besideServer } from "../../../platform/backups/components/scripts";
+import { ApiError } from "../../../components/shared/kubernetes/connection";
 import {
   fetchOldScript,
   listOldScript,
   type ServerJobs,
-} from "../../../migrations/backups/oldRepositories";
+} from "../../../migrations/platform/oldRepositories";
 import type { Application } from "../../stack/cluster/application";
 import { variablesOfCronJob } from "../../stack/cluster/cronJob";
 import { runBesideServer, serverTemplate } from "./jobs";

@@ -1,13 +1,16 @@
-import { repairScript, repairStoppedScript } from "../../../components/backup/snapshotScripts";
+import {
+  repairScript,
+  repairStoppedScript,
+} from "../../../platform/backups/components/snapshotScripts";
 import {
   dropDamageScript,
   findDamageScript,
   findLossScript,
   repairSnapshotsScript,
-} from "../../../components/backup/scripts";
-import { FixableError } from "../../../config/base/fixableError";
-import { mergeJson, objectAt } from "../../../config/base/json";
-import type { CronJob } from "../../../config/base/kubernetes/kinds/builtIn";
+} from "../../../platform/backups/components/scripts";
+import { FixableError } from "../../../base/fixableError";
+import { mergeJson, objectAt } from "../../../base/json";
+import type { CronJob } from "../../../base/kubernetes/kinds/builtIn";
 import { printable } from "../../base/terminal/printable";
 import type { Terminal } from "../../base/terminal/terminal";
 import type { Application } from "../../stack/cluster/application";

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { canonicalRoots } from "../../../config/model/network/trustedRoots";
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import type { StackContext } from "../../stack/context";
 import { stateBucketOf } from "../state/stackBucket";
 import { isStoredSheetStale } from "./record";

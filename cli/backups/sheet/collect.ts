@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { FixableError } from "../../../config/base/fixableError";
+import { FixableError } from "../../../base/fixableError";
 import { canonicalRoots } from "../../../config/model/network/trustedRoots";
-import { readLossy } from "../../../config/base/text";
+import { readLossy } from "../../../base/text";
 import type { Sheet } from "./sheet";
 import { authenticationKeyOf, passphrasesOf, matchingPassphrase } from "../state/authentication";
 import type { StateSource } from "../state/backUp";

@@ -1,6 +1,6 @@
 import { existsSync, statSync } from "node:fs";
-import { decodeLossy } from "../../../config/base/text";
-import { tryParseJson } from "../../../config/base/json";
+import { decodeLossy } from "../../../base/text";
+import { tryParseJson } from "../../../base/json";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Terminal } from "../../base/terminal/terminal";
 import { bucketFields, parseSheet, quoted, type Sheet, type SheetField } from "./sheet";

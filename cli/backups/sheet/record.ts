@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { isOlder } from "../../../config/base/versions";
-import { replaceFile } from "../../../config/base/replaceFile";
+import { isOlder } from "../../../base/versions";
+import { replaceFile } from "../../../base/replaceFile";
 import { recordWithoutVersion, type SheetRecord } from "../../../migrations/backups/sheetRecord";
 import { checksumOf } from "../../base/files/checksum";
 import type { StackContext } from "../../stack/context";

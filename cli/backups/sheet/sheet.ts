@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { nearestKey } from "../../../config/base/nearest";
-import { shellWord } from "../../../config/base/shell";
+import { nearestKey } from "../../../base/nearest";
+import { shellWord } from "../../../base/shell";
 import { UsageError } from "../../base/command/exitCodes";
 import type { BucketClient } from "../../stack/bucket/bucket";
 import { keysFolder } from "../../stack/passphrase";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { tryParseJson } from "../../../config/base/json";
+import { tryParseJson } from "../../../base/json";
 import { checksumOf } from "../../base/files/checksum";
 import { BackupError } from "../../stack/bucket/backupError";
 

@@ -1,9 +1,9 @@
 import { createHmac, timingSafeEqual } from "node:crypto";
-import { textAt, tryParseJson } from "../../../config/base/json";
-import { deriveKey } from "../../../config/base/secrets/derive";
+import { textAt, tryParseJson } from "../../../base/json";
+import { deriveKey } from "../../../base/secrets/derive";
 import { readSeed } from "../../../config/deployed/state/seed";
-import { PassphraseCipher } from "../../../config/base/secrets/passphraseCipher";
-import type { PulumiCli } from "../../../config/base/pulumi/cli";
+import { PassphraseCipher } from "../../../base/secrets/passphraseCipher";
+import type { PulumiCli } from "../../../base/pulumi/cli";
 import { BackupError } from "../../stack/bucket/backupError";
 import { candidatesOf, passphraseSources } from "../../stack/passphrase";
 import { type Archive, writeArchive } from "./archive";

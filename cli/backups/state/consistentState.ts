@@ -1,4 +1,4 @@
-import type { StackInfo } from "../../../config/base/pulumi/cli";
+import type { StackInfo } from "../../../base/pulumi/cli";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { StackContext } from "../../stack/context";
 import { formatLock, listLocks } from "./locks";

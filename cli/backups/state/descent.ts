@@ -1,5 +1,5 @@
-import { type Json, textAt } from "../../../config/base/json";
-import type { ExportedState } from "../../../config/base/pulumi/state";
+import { type Json, textAt } from "../../../base/json";
+import type { ExportedState } from "../../../base/pulumi/state";
 import { checksumOf } from "../../base/files/checksum";
 import { generationOf } from "../../stack/state/generation";
 import type { Archive } from "./archive";

@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import path from "node:path";
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import { BackupError, summaryOf } from "../../stack/bucket/backupError";
 import type { BucketClient, KeyedFolder } from "../../stack/bucket/bucket";
 import type { StackContext } from "../../stack/context";

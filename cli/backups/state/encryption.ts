@@ -1,4 +1,4 @@
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import { BackupError } from "../../stack/bucket/backupError";
 
 /** The library is an ES module; the program is compiled to CommonJS. */

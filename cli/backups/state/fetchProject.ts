@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { shellWord } from "../../../config/base/shell";
-import { decodeLossy } from "../../../config/base/text";
-import { replaceFile } from "../../../config/base/replaceFile";
+import { shellWord } from "../../../base/shell";
+import { decodeLossy } from "../../../base/text";
+import { replaceFile } from "../../../base/replaceFile";
 import { createFile } from "../../base/files/newFile";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { StackContext } from "../../stack/context";

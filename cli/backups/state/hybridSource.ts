@@ -1,7 +1,7 @@
 import path from "node:path";
-import { textAt } from "../../../config/base/json";
-import { runSync } from "../../../config/base/processes";
-import { packageDirectory } from "../../../config/base/root";
+import { textAt } from "../../../base/json";
+import { runSync } from "../../../base/processes";
+import { packageDirectory } from "../../../base/root";
 import { tryReadJson } from "../../base/files/tryRead";
 
 /** How to install the same `hybrid` again. */

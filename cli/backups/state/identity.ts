@@ -1,8 +1,8 @@
 import path from "node:path";
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import { BackupError } from "../../stack/bucket/backupError";
 import { identityFile } from "../../stack/passphrase";
-import { readLossy } from "../../../config/base/text";
+import { readLossy } from "../../../base/text";
 import { readIdentities } from "./encryption";
 
 /** The public key of the project's age identity. @throws BackupError if the file has no identity */

@@ -1,7 +1,7 @@
-import { textAt, tryParseJson } from "../../../config/base/json";
-import { shellWord } from "../../../config/base/shell";
-import { isRecord, valueAt } from "../../../config/base/values";
-import { isOlder } from "../../../config/base/versions";
+import { textAt, tryParseJson } from "../../../base/json";
+import { shellWord } from "../../../base/shell";
+import { isRecord, valueAt } from "../../../base/values";
+import { isOlder } from "../../../base/versions";
 import { BackupError } from "../../stack/bucket/backupError";
 import { allowGitOption } from "../../stack/project/npmrc";
 import { authenticates, type OwnerKeys } from "./authentication";

@@ -1,6 +1,6 @@
 import path from "node:path";
-import { messageOf } from "../../../config/base/messageOf";
-import { shellWord } from "../../../config/base/shell";
+import { messageOf } from "../../../base/messageOf";
+import { shellWord } from "../../../base/shell";
 import { BackupError } from "../../stack/bucket/backupError";
 import { type BucketClient, RcloneError } from "../../stack/bucket/bucket";
 import type { StackContext } from "../../stack/context";

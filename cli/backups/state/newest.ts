@@ -1,10 +1,10 @@
-import { type ExportedState, parseState } from "../../../config/base/pulumi/state";
+import { type ExportedState, parseState } from "../../../base/pulumi/state";
 import { withLastDescent } from "../../../migrations/backups/stateWithoutDescent";
 import type { StackContext } from "../../stack/context";
 import { identityFile } from "../../stack/passphrase";
 import { projectName } from "../../stack/project/pulumiFiles";
 import { creationOf } from "../../stack/state/generation";
-import { readLossy } from "../../../config/base/text";
+import { readLossy } from "../../../base/text";
 import { readArchive } from "./archive";
 import { comparePositions, type Descent, digestOf, positionOf } from "./descent";
 import type { Destination } from "./destinations";

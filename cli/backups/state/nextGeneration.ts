@@ -1,7 +1,7 @@
-import { FixableError } from "../../../config/base/fixableError";
-import { messageOf } from "../../../config/base/messageOf";
-import type { PulumiCli } from "../../../config/base/pulumi/cli";
-import { parseState, pendingOperations } from "../../../config/base/pulumi/state";
+import { FixableError } from "../../../base/fixableError";
+import { messageOf } from "../../../base/messageOf";
+import type { PulumiCli } from "../../../base/pulumi/cli";
+import { parseState, pendingOperations } from "../../../base/pulumi/state";
 import { keepsGeneration } from "../../../migrations/backups/stateWithoutDescent";
 import { BackupError } from "../../stack/bucket/backupError";
 import { generationOf, withGeneration } from "../../stack/state/generation";

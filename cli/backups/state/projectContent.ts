@@ -1,6 +1,6 @@
 import { lstatSync, readdirSync } from "node:fs";
 import path from "node:path";
-import { packageDirectory } from "../../../config/base/root";
+import { packageDirectory } from "../../../base/root";
 import { tryRead } from "../../base/files/tryRead";
 import { npmrcName } from "../../stack/project/npmrc";
 import { projectFiles } from "../../stack/project/templates";

@@ -2,8 +2,8 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import { transformSync } from "@swc/core";
-import { objectAt } from "../../../config/base/json";
-import { packageDirectory } from "../../../config/base/root";
+import { objectAt } from "../../../base/json";
+import { packageDirectory } from "../../../base/root";
 import { type CodeImport, withoutAliasFolder } from "../../../migrations/project/removedImports";
 import { tryReadJson } from "../../base/files/tryRead";
 
@@ -13,7 +13,7 @@ import { tryReadJson } from "../../base/files/tryRead";
 const entries = ["index.ts", "custom/index.ts"];
 
 /** In a clone, these paths are hybrid's. */
-const ofClone = /^(api$|(catalog|components|config|features)(\/|$))/;
+const ofClone = /^((api|program)$|(base|catalog|components|config|features|platform)(\/|$))/;
 
 /** `hybrid`, `hybrid/policies` and the others. */
 export const publicModules = (): readonly string[] =>
@@ -57,7 +57,7 @@ const sourceAt = (directory: string, name: string): string | undefined =>
 
 /** By the path of each file that the program loads. */
 export function projectImports(directory: string): ReadonlyMap<string, readonly CodeImport[]> {
-  const isClone = existsSync(path.join(directory, "components", "hybridCluster.ts"));
+  const isClone = existsSync(path.join(directory, "components", "hybridCluster", "index.ts"));
   const modules = publicModules();
   const found = new Map<string, readonly CodeImport[]>();
   // A Set also iterates over what the loop adds.

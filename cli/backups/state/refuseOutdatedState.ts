@@ -1,5 +1,5 @@
-import { messageOf } from "../../../config/base/messageOf";
-import { type ExportedState, isEmpty } from "../../../config/base/pulumi/state";
+import { messageOf } from "../../../base/messageOf";
+import { type ExportedState, isEmpty } from "../../../base/pulumi/state";
 import type { StackContext } from "../../stack/context";
 import { removeCorruptAttributes } from "../../stack/state/lock";
 import { destinationsOf, stackSettings } from "./destinations";

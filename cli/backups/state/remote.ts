@@ -1,4 +1,4 @@
-import { shellWord } from "../../../config/base/shell";
+import { shellWord } from "../../../base/shell";
 import { UnavailableError } from "../../base/unavailableError";
 import { BackupError } from "../../stack/bucket/backupError";
 import {

@@ -7,7 +7,7 @@ import { BackupError } from "../../stack/bucket/backupError";
 import type { StackContext } from "../../stack/context";
 import { projectContent } from "./projectContent";
 import { projectImports, publicModules } from "./projectImports";
-import { replaceFile } from "../../../config/base/replaceFile";
+import { replaceFile } from "../../../base/replaceFile";
 
 /* The edits that a restored project needs before it runs with this release. */
 

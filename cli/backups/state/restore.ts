@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { isEmpty, parseState } from "../../../config/base/pulumi/state";
-import { shellWord } from "../../../config/base/shell";
-import { refuseMisreadValues } from "../../../config/file/rewriteGuard";
+import { isEmpty, parseState } from "../../../base/pulumi/state";
+import { shellWord } from "../../../base/shell";
+import { refuseMisreadValues } from "../../../platform/stackFile/rewriteGuard";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { StackContext } from "../../stack/context";
 import { projectName, stackFileOf } from "../../stack/project/pulumiFiles";

@@ -4,7 +4,7 @@ import type { StackContext } from "../../stack/context";
 import { privateMode } from "../../stack/keysFolder";
 import { editableNpmrc, npmrcName, withMissingSettings } from "../../stack/project/npmrc";
 import type { Archive } from "./archive";
-import { replaceFile } from "../../../config/base/replaceFile";
+import { replaceFile } from "../../../base/replaceFile";
 
 /**
  * Restores `.npmrc` as a private file, because it can hold a token. A file that exists is how this machine reaches

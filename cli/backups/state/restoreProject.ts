@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
-import { journalName } from "../../../config/base/pulumi/restoreRun";
+import { journalName } from "../../../config/run/restoreRun";
 import { staysInside } from "../../../config/file/projectFile";
-import { stackNames } from "../../../config/base/pulumi/stackNames";
-import { replaceFile } from "../../../config/base/replaceFile";
+import { stackNames } from "../../../base/pulumi/stackNames";
+import { replaceFile } from "../../../base/replaceFile";
 import { tryRead } from "../../base/files/tryRead";
 import type { StackContext } from "../../stack/context";
 import { createKeysFolder, privateMode } from "../../stack/keysFolder";

@@ -1,6 +1,6 @@
 import path from "node:path";
-import { type Json, mergeJson, objectAt, textAt, tryParseJson } from "../../../config/base/json";
-import { isOlder } from "../../../config/base/versions";
+import { type Json, mergeJson, objectAt, textAt, tryParseJson } from "../../../base/json";
+import { isOlder } from "../../../base/versions";
 import { tryReadJson } from "../../base/files/tryRead";
 import type { StackContext } from "../../stack/context";
 import type { Archive } from "./archive";

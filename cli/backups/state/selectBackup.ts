@@ -1,6 +1,6 @@
-import { parseState, pendingOperations } from "../../../config/base/pulumi/state";
-import { shellWord } from "../../../config/base/shell";
-import { isOlder } from "../../../config/base/versions";
+import { parseState, pendingOperations } from "../../../base/pulumi/state";
+import { shellWord } from "../../../base/shell";
+import { isOlder } from "../../../base/versions";
 import { checksumOf } from "../../base/files/checksum";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { Log } from "../data/holder";

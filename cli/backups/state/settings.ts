@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { z } from "zod";
 import { expectedValue } from "../../../config/problems/expectedValue";
-import { isRecord } from "../../../config/base/values";
+import { isRecord } from "../../../base/values";
 import { readYaml, schemaProblems, type YamlFile } from "../../base/files/yamlFile";
 import { BackupError, BackupSettingsError } from "../../stack/bucket/backupError";
 import { identityFile } from "../../stack/passphrase";

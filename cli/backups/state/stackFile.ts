@@ -3,11 +3,11 @@ import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { staysInside } from "../../../config/file/projectFile";
 import { parseYaml } from "../../../config/file/yamlText";
-import { replaceFile } from "../../../config/base/replaceFile";
+import { replaceFile } from "../../../base/replaceFile";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { StackContext } from "../../stack/context";
 import { stackFileOf } from "../../stack/project/pulumiFiles";
-import { readLossy } from "../../../config/base/text";
+import { readLossy } from "../../../base/text";
 import type { Archive } from "./archive";
 
 /** Keys of a stack file that determine how its secrets are encrypted. */

@@ -1,5 +1,5 @@
-import { signatureKey } from "../../../config/base/pulumi/engineValues";
-import type { ExportedState } from "../../../config/base/pulumi/state";
+import { signatureKey } from "../../../base/pulumi/engineValues";
+import type { ExportedState } from "../../../base/pulumi/state";
 import { withGeneration } from "../../stack/state/generation";
 
 const withoutCiphertexts = (value: unknown): unknown => {

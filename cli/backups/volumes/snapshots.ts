@@ -1,7 +1,7 @@
-import { listScript } from "../../../components/apps/backupScripts";
-import { copyDirectory, snapshotHosts } from "../../../components/backup/snapshotScripts";
-import { failedRun, snapshotTags } from "../../../components/backup/series";
-import { FixableError } from "../../../config/base/fixableError";
+import { listScript } from "../../../platform/apps/components/backupScripts";
+import { copyDirectory, snapshotHosts } from "../../../platform/backups/components/snapshotScripts";
+import { failedRun, snapshotTags } from "../../../platform/backups/components/series";
+import { FixableError } from "../../../base/fixableError";
 import {
   type Json,
   type JsonObject,
@@ -9,8 +9,8 @@ import {
   objectsAt,
   textAt,
   valueAt,
-} from "../../../config/base/json";
-import { withOldBackups } from "../../../migrations/backups/oldRepositories";
+} from "../../../base/json";
+import { withOldBackups } from "../../../migrations/platform/oldRepositories";
 import type { Application } from "../../stack/cluster/application";
 import { runStep } from "../../stack/cluster/job";
 import type { JobOptions } from "../../stack/cluster/jobStep";

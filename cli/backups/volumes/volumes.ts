@@ -1,10 +1,14 @@
-import { compareScript, testScript, verifyScript } from "../../../components/apps/backupScripts";
-import { saveScript } from "../../../components/backup/snapshotScripts";
-import { FixableError } from "../../../config/base/fixableError";
-import { volumeName } from "../../../config/model/apps/names";
-import { mergeJson, objectAt } from "../../../config/base/json";
-import type { CronJob } from "../../../config/base/kubernetes/kinds/builtIn";
-import { idInOwnRepository } from "../../../migrations/backups/oldRepositories";
+import {
+  compareScript,
+  testScript,
+  verifyScript,
+} from "../../../platform/apps/components/backupScripts";
+import { saveScript } from "../../../platform/backups/components/snapshotScripts";
+import { FixableError } from "../../../base/fixableError";
+import { volumeName } from "../../../platform/apps/model/names";
+import { mergeJson, objectAt } from "../../../base/json";
+import type { CronJob } from "../../../base/kubernetes/kinds/builtIn";
+import { idInOwnRepository } from "../../../migrations/platform/oldRepositories";
 import { printable } from "../../base/terminal/printable";
 import { Application, type ClusterWork } from "../../stack/cluster/application";
 import { claimsOfCronJob, isVolumeBackup, podOfCronJob } from "../../stack/cluster/cronJob";

@@ -1,5 +1,5 @@
-import { restoreScript, salvageScript } from "../../../components/apps/backupScripts";
-import { FixableError } from "../../../config/base/fixableError";
+import { restoreScript, salvageScript } from "../../../platform/apps/components/backupScripts";
+import { FixableError } from "../../../base/fixableError";
 import { printable } from "../../base/terminal/printable";
 import type { Application } from "../../stack/cluster/application";
 import { runStep } from "../../stack/cluster/job";

@@ -1,4 +1,4 @@
-import { FixableError } from "../../../config/base/fixableError";
+import { FixableError } from "../../../base/fixableError";
 
 /** The exit codes of every command of `hybrid`. */
 export const exitCodes = {

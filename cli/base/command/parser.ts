@@ -1,6 +1,6 @@
 import path from "node:path";
 import { Command, type CommanderError, Help, InvalidArgumentError, Option } from "commander";
-import { packageDirectory } from "../../../config/base/root";
+import { packageDirectory } from "../../../base/root";
 import type { CommandDefinition, GroupDefinition, OptionDefinition } from "./definition";
 import { stackOption } from "./options";
 import { otherNames } from "./otherNames";

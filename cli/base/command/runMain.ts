@@ -1,8 +1,8 @@
 import { subscribe } from "node:diagnostics_channel";
 import type { Socket } from "node:net";
 import { constants } from "node:os";
-import { messageOf } from "../../../config/base/messageOf";
-import { interruptSignals } from "../../../config/base/processes";
+import { messageOf } from "../../../base/messageOf";
+import { interruptSignals } from "../../../base/processes";
 import { printableLines } from "../terminal/printable";
 
 /**

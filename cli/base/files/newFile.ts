@@ -1,5 +1,5 @@
 import { chmodSync, lstatSync, statSync } from "node:fs";
-import { replaceFile } from "../../../config/base/replaceFile";
+import { replaceFile } from "../../../base/replaceFile";
 
 /** Also true for a link without a target. */
 export const isTaken = (file: string): boolean =>

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { type Json, tryParseJson } from "../../../config/base/json";
+import { type Json, tryParseJson } from "../../../base/json";
 
 /** The content of a file; undefined if it is missing or unreadable. */
 export function tryRead(file: string): Buffer | undefined {

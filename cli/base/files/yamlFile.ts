@@ -1,15 +1,15 @@
 import { visit } from "yaml";
 import { z } from "zod";
-import { isUnquoted, tagProblem } from "../../../config/file/changedValues";
+import { isUnquoted, tagProblem } from "../../../platform/stackFile/changedValues";
 import { allowedValues } from "../../../config/problems/expectedValue";
-import { messageOf } from "../../../config/base/messageOf";
-import { nearest, nearestKey } from "../../../config/base/nearest";
+import { messageOf } from "../../../base/messageOf";
+import { nearest, nearestKey } from "../../../base/nearest";
 import { formatValue } from "../../../config/problems/problem";
 import { knownKeys } from "../../../config/sections/values/schemaTree";
-import { engineNumber, engineTimestamp } from "../../../config/file/unquotedValues";
-import { valueAtPath } from "../../../config/base/values";
+import { engineNumber, engineTimestamp } from "../../../platform/stackFile/unquotedValues";
+import { valueAtPath } from "../../../base/values";
 import { sizeError } from "../../../config/file/yamlLimits";
-import { decodeText } from "../../../config/base/text";
+import { decodeText } from "../../../base/text";
 import { parseYaml, type Path } from "../../../config/file/yamlText";
 
 /** The content of a YAML file. `problems` are syntax errors, one line each. */

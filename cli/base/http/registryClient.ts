@@ -1,16 +1,11 @@
 import { Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
-import { FixableError } from "../../../config/base/fixableError";
-import type { ImageName } from "../../../config/model/images/imageName";
-import { bytesUpTo } from "../../../config/base/bytesUpTo";
-import {
-  type Challenge,
-  challengesIn,
-  parseToken,
-  tokenUrl,
-} from "../../../config/base/http/challenge";
-import { httpRequest, type StreamedResponse } from "../../../config/base/http/client";
-import { followRedirects } from "../../../config/base/http/redirect";
+import { FixableError } from "../../../base/fixableError";
+import type { ImageName } from "../../../platform/apps/images/imageName";
+import { bytesUpTo } from "../../../base/bytesUpTo";
+import { type Challenge, challengesIn, parseToken, tokenUrl } from "../../../base/http/challenge";
+import { httpRequest, type StreamedResponse } from "../../../base/http/client";
+import { followRedirects } from "../../../base/http/redirect";
 
 /* Requests of the OCI distribution API. */
 

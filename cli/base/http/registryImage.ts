@@ -1,6 +1,6 @@
 import { z } from "zod";
-import type { ImageName } from "../../../config/model/images/imageName";
-import type { Json } from "../../../config/base/json";
+import type { ImageName } from "../../../platform/apps/images/imageName";
+import type { Json } from "../../../base/json";
 import { checksumOf } from "../files/checksum";
 import { RegistryClient, type RegistryLogin } from "./registryClient";
 

@@ -1,7 +1,7 @@
 import { text } from "node:stream/consumers";
 import { getCACertificates, type SecureContextOptions } from "node:tls";
-import { httpRequest } from "../../../config/base/http/client";
-import { messageOf } from "../../../config/base/messageOf";
+import { httpRequest } from "../../../base/http/client";
+import { messageOf } from "../../../base/messageOf";
 import { canonicalRoots } from "../../../config/model/network/trustedRoots";
 import { UnavailableError } from "../unavailableError";
 

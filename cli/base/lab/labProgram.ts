@@ -1,4 +1,4 @@
-import { program } from "../../../config/base/root";
+import { program } from "../../../base/root";
 import type { Machine } from "../machine";
 import { requireLinux } from "./linux";
 

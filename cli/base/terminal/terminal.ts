@@ -1,8 +1,8 @@
 import { createReadStream } from "node:fs";
 import { createInterface } from "node:readline";
 import { addAbortSignal, type Readable, type Writable } from "node:stream";
-import { FixableError } from "../../../config/base/fixableError";
-import { bytesUpTo } from "../../../config/base/bytesUpTo";
+import { FixableError } from "../../../base/fixableError";
+import { bytesUpTo } from "../../../base/bytesUpTo";
 import { answerOf, type Dialog, promptDialog } from "./dialog";
 import { printableLines } from "./printable";
 import type { Screen } from "./progress";

@@ -1,9 +1,9 @@
 import { appendFileSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { readdirSync } from "node:fs";
 import path from "node:path";
-import { FixableError } from "../../../config/base/fixableError";
-import { run } from "../../../config/base/processes";
-import { packageDirectory } from "../../../config/base/root";
+import { FixableError } from "../../../base/fixableError";
+import { run } from "../../../base/processes";
+import { packageDirectory } from "../../../base/root";
 import { checksumOf } from "../files/checksum";
 import type { Directories } from "./cache";
 import { makeChart } from "./chart";

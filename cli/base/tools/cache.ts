@@ -2,9 +2,9 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
 import { renameSync, rmSync, statSync } from "node:fs";
 import path from "node:path";
-import { cacheDirectory } from "../../../config/base/cacheDirectory";
-import { FixableError } from "../../../config/base/fixableError";
-import { messageOf } from "../../../config/base/messageOf";
+import { cacheDirectory } from "../../../base/cacheDirectory";
+import { FixableError } from "../../../base/fixableError";
+import { messageOf } from "../../../base/messageOf";
 import { isChart, type Tool, toolSource } from "./recipes";
 
 /* All projects of a user share the cache. An entry is a directory that appears complete, and never changes. */

@@ -8,7 +8,7 @@ import {
   rmSync,
 } from "node:fs";
 import path from "node:path";
-import { run } from "../../../config/base/processes";
+import { run } from "../../../base/processes";
 import { type Tool, toolSource } from "./recipes";
 
 /** The path is in the state of every stack, so the chart is a copy in the project. */

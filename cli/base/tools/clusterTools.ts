@@ -1,5 +1,5 @@
-import { isSimulated } from "../../../config/base/pulumi/simulatedRun";
-import { oldestOf } from "../../../config/base/versions";
+import { isSimulated } from "../../../config/run/simulatedRun";
+import { oldestOf } from "../../../base/versions";
 import { talosctlFor, talosReleaseOf } from "../../../catalog/talosVersions";
 import { install } from "./install";
 import { type Installation, UnavailableToolError } from "./installation";

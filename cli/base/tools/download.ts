@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { writeFile } from "node:fs/promises";
-import { FixableError } from "../../../config/base/fixableError";
-import { downloadChunks, StatusError } from "../../../config/base/http/downloadChunks";
-import { messageOf } from "../../../config/base/messageOf";
+import { FixableError } from "../../../base/fixableError";
+import { downloadChunks, StatusError } from "../../../base/http/downloadChunks";
+import { messageOf } from "../../../base/messageOf";
 import type { Installation } from "./installation";
 
 const silentSeconds = 10;

@@ -1,7 +1,7 @@
 import path from "node:path";
-import { isInsideLab, isSimulated } from "../../../config/base/pulumi/simulatedRun";
-import { projectDirectory } from "../../../config/base/root";
-import { shellWord } from "../../../config/base/shell";
+import { isInsideLab, isSimulated } from "../../../config/run/simulatedRun";
+import { projectDirectory } from "../../../base/root";
+import { shellWord } from "../../../base/shell";
 import { newestTalos } from "../../../catalog/talosVersions";
 import { Progress } from "../terminal/progress";
 import { installEtcdutl, installTalosctl } from "./clusterTools";

@@ -8,7 +8,7 @@ import {
   symlinkSync,
 } from "node:fs";
 import path from "node:path";
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import { entriesOf, isFromWheel, isInEntry } from "./cache";
 import { copyChart, hasChart } from "./chart";
 import type { Installation } from "./installation";

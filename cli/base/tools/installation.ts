@@ -1,4 +1,4 @@
-import { FixableError } from "../../../config/base/fixableError";
+import { FixableError } from "../../../base/fixableError";
 import type { Progress } from "../terminal/progress";
 
 /** What every step of an installation needs. */

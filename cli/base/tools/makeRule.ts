@@ -1,6 +1,6 @@
 import { existsSync, readlinkSync, utimesSync } from "node:fs";
 import path from "node:path";
-import { packageDirectory } from "../../../config/base/root";
+import { packageDirectory } from "../../../base/root";
 import { command } from "../command/runMain";
 import { Progress } from "../terminal/progress";
 import { entriesOf, isInEntry } from "./cache";

@@ -1,7 +1,7 @@
 /** The first supported release that fixes CVE-2026-123866 and CVE-2026-111943. */
 const lowestSafe = "26.13.1";
 
-/** Without the library of `config/base/versions.ts`, because every command loads this file. */
+/** Without the library of `base/versions.ts`, because every command loads this file. */
 const isBefore = (release: string, limit: string): boolean => {
   const rank = (text: string): number =>
     text.split(".", 3).reduce((sum, part) => 1_000 * sum + parseInt(part), 0);

@@ -1,8 +1,8 @@
 import { accessSync, constants, existsSync, realpathSync, statSync } from "node:fs";
 import path from "node:path";
-import { run } from "../../../config/base/processes";
-import { pulumiEnvironment } from "../../../config/base/pulumi/process";
-import { versionIn } from "../../../config/base/versions";
+import { run } from "../../../base/processes";
+import { pulumiEnvironment } from "../../../base/pulumi/process";
+import { versionIn } from "../../../base/versions";
 import type { Installation } from "./installation";
 import type { OwnProgram } from "./recipes";
 

@@ -2,9 +2,9 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { images, vaultImages } from "../../../catalog/images";
 import { hcloudCliVersion, imageUploaderVersion } from "../../../catalog/tools";
-import { engineAdvisory, oldestEngine } from "../../../config/base/pulumi/engineVersion";
-import { packageDirectory } from "../../../config/base/root";
-import { isOlder, minorOf, tagOf } from "../../../config/base/versions";
+import { engineAdvisory, oldestEngine } from "../../../base/pulumi/engineVersion";
+import { packageDirectory } from "../../../base/root";
+import { isOlder, minorOf, tagOf } from "../../../base/versions";
 import { type Platform, type GoTarget, goTargetOf } from "./platform";
 
 /** The official release of a tool for one machine. */

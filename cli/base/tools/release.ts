@@ -2,9 +2,9 @@ import { chmodSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "n
 import path from "node:path";
 import { unzipSync } from "fflate";
 import { extract } from "tar";
-import { FixableError } from "../../../config/base/fixableError";
-import { messageOf } from "../../../config/base/messageOf";
-import { run } from "../../../config/base/processes";
+import { FixableError } from "../../../base/fixableError";
+import { messageOf } from "../../../base/messageOf";
+import { run } from "../../../base/processes";
 import type { Directories } from "./cache";
 import { makeChart } from "./chart";
 import { downloadFile, urlOf, withoutPasswords } from "./download";

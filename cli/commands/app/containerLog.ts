@@ -1,4 +1,4 @@
-import type { ContainerTermination } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { ContainerTermination } from "../../../base/kubernetes/kinds/builtIn";
 import { nameOf } from "../../stack/cluster/objects";
 import type { PodContainer } from "./containers";
 import { type DeployedApp, pathOf } from "./deployedApp";

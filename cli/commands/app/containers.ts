@@ -1,9 +1,5 @@
-import { containersOf, containerStatuses } from "../../../components/kubernetes/imagePulls";
-import type {
-  Container,
-  ContainerStatus,
-  Pod,
-} from "../../../config/base/kubernetes/kinds/builtIn";
+import { containersOf, containerStatuses } from "../../../components/shared/kubernetes/imagePulls";
+import type { Container, ContainerStatus, Pod } from "../../../base/kubernetes/kinds/builtIn";
 import { formatValue } from "../../../config/problems/problem";
 import { UsageError } from "../../base/command/exitCodes";
 

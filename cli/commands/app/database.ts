@@ -1,15 +1,12 @@
 import { randomBytes } from "node:crypto";
-import { FixableError } from "../../../config/base/fixableError";
-import type { Secret } from "../../../config/base/kubernetes/kinds/builtIn";
-import type {
-  PostgresDatabase,
-  PostgresRole,
-} from "../../../config/base/kubernetes/kinds/cloudNativePg";
-import { messageOf } from "../../../config/base/messageOf";
+import { FixableError } from "../../../base/fixableError";
+import type { Secret } from "../../../base/kubernetes/kinds/builtIn";
+import type { PostgresDatabase, PostgresRole } from "../../../base/kubernetes/kinds/cloudNativePg";
+import { messageOf } from "../../../base/messageOf";
 import { formatValue } from "../../../config/problems/problem";
-import { inPrimary } from "../../../features/postgres/backups";
-import { cnpgApi, namespace } from "../../../features/postgres/databases";
-import { Session } from "../../../features/postgres/session";
+import { inPrimary } from "../../../platform/features/postgres/backups";
+import { cnpgApi, namespace } from "../../../platform/features/postgres/databases";
+import { Session } from "../../../platform/features/postgres/session";
 import { secretText } from "../../stack/cluster/objects";
 import { type DeployedApp, pathOf } from "./deployedApp";
 

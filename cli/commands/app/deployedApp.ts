@@ -1,18 +1,18 @@
-import { ApiError } from "../../../components/kubernetes/connection";
-import { FixableError } from "../../../config/base/fixableError";
-import { variablesSecret } from "../../../config/model/apps/external";
-import { stoppedAnnotation } from "../../../config/model/apps/stopped";
+import { ApiError } from "../../../components/shared/kubernetes/connection";
+import { FixableError } from "../../../base/fixableError";
+import { variablesSecret } from "../../../platform/apps/model/external";
+import { stoppedAnnotation } from "../../../platform/apps/model/stopped";
 import type {
   Container,
   CronJob,
   Deployment,
   Pod,
   PodSpec,
-} from "../../../config/base/kubernetes/kinds/builtIn";
-import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
-import { nearest } from "../../../config/base/nearest";
-import { volumeName } from "../../../config/model/apps/names";
-import { knativeServiceName, servingApi } from "../../../config/model/apps/scaleToZero";
+} from "../../../base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../base/kubernetes/kinds/live";
+import { nearest } from "../../../base/nearest";
+import { volumeName } from "../../../platform/apps/model/names";
+import { knativeServiceName, servingApi } from "../../../platform/apps/model/scaleToZero";
 import { formatValue } from "../../../config/problems/problem";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Cluster } from "../../stack/cluster/cluster";

@@ -1,5 +1,5 @@
-import { dumpAnnotation } from "../../../config/deployed/apps/lostDatabases";
-import { dumpCommands } from "../../../config/model/backups/dumpSteps";
+import { dumpAnnotation } from "../../../platform/apps/deployed/lostDatabases";
+import { dumpCommands } from "../../../platform/backups/model/dumpSteps";
 import { findLostDatabases } from "../../stack/cluster/lostDatabases";
 import type { Invocation } from "../../stack/command";
 import { findApp, pathOf } from "./deployedApp";

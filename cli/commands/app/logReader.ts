@@ -1,6 +1,6 @@
-import { ApiError } from "../../../components/kubernetes/connection";
-import { messageOf } from "../../../config/base/messageOf";
-import { queueProxy } from "../../../config/model/apps/scaleToZero";
+import { ApiError } from "../../../components/shared/kubernetes/connection";
+import { messageOf } from "../../../base/messageOf";
+import { queueProxy } from "../../../platform/apps/model/scaleToZero";
 import { NotYet } from "../../base/wait";
 import { nodeNameOf, uidOf } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";

@@ -1,17 +1,17 @@
-import { FixableError } from "../../../config/base/fixableError";
-import type { ResolvedApp } from "../../../config/model/apps/app";
-import { isExternal, serviceOf } from "../../../config/model/apps/external";
-import { lanNodesOf, lanPagesOf } from "../../../config/model/apps/lanAddress";
-import { resolvedAppsOf } from "../../../config/model/apps/resolved";
-import { lanEdit } from "../../../config/checks/network/lanAddress";
-import type { PlannedAccount } from "../../../config/model/features/plan";
-import type { JsonObject } from "../../../config/base/json";
-import { entryOf, factsOf } from "../../../config/model/apps/readyMadeSettings";
+import { FixableError } from "../../../base/fixableError";
+import type { ResolvedApp } from "../../../platform/apps/model/app";
+import { isExternal, serviceOf } from "../../../platform/apps/model/external";
+import { lanNodesOf, lanPagesOf } from "../../../platform/apps/model/lanAddress";
+import { resolvedAppsOf } from "../../../platform/apps/model/resolved";
+import { lanEdit } from "../../../platform/apps/checks/lanAddress";
+import type { PlannedAccount } from "../../../config/model/plans/plan";
+import type { JsonObject } from "../../../base/json";
+import { entryOf, factsOf } from "../../../platform/apps/model/readyMadeSettings";
 import {
   knativeServiceName,
   scalesToZero,
   servingApi,
-} from "../../../config/model/apps/scaleToZero";
+} from "../../../platform/apps/model/scaleToZero";
 import { formatValue } from "../../../config/problems/problem";
 import type { Settings } from "../../../config/sections/settings";
 import { table } from "../../base/terminal/table";

@@ -1,16 +1,16 @@
-import { isReady } from "../../../components/kubernetes/readiness";
-import { FixableError } from "../../../config/base/fixableError";
-import { unfinishedJobError } from "../../../config/deployed/apps/copyMark";
-import { restoringAnnotation } from "../../../config/model/apps/stopped";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
+import { FixableError } from "../../../base/fixableError";
+import { unfinishedJobError } from "../../../platform/apps/deployed/copyMark";
+import { restoringAnnotation } from "../../../platform/apps/model/stopped";
 import type {
   CronJob,
   DaemonSet,
   Deployment,
   Pod,
   StatefulSet,
-} from "../../../config/base/kubernetes/kinds/builtIn";
-import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
-import { checkedShareOf } from "../../../config/model/apps/shareChecks";
+} from "../../../base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../base/kubernetes/kinds/live";
+import { checkedShareOf } from "../../../platform/apps/model/shareChecks";
 import { UsageError } from "../../base/command/exitCodes";
 import { giveConsent } from "../../stack/cluster/shareConsent";
 import { printable } from "../../base/terminal/printable";

@@ -1,7 +1,7 @@
-import { isReady } from "../../../components/kubernetes/readiness";
-import { FixableError } from "../../../config/base/fixableError";
-import { externalProxy } from "../../../config/model/apps/external";
-import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
+import { FixableError } from "../../../base/fixableError";
+import { externalProxy } from "../../../platform/apps/model/external";
+import type { Pod } from "../../../base/kubernetes/kinds/builtIn";
 import { formatValue } from "../../../config/problems/problem";
 import { UsageError } from "../../base/command/exitCodes";
 import { printable } from "../../base/terminal/printable";

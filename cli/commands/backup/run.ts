@@ -1,4 +1,4 @@
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import type { Settings } from "../../../config/sections/settings";
 import { backupContext, deployedSettings } from "../../backups/data/context";
 import type { HolderSearch } from "../../backups/data/holder";

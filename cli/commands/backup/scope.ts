@@ -1,5 +1,5 @@
-import { appsIn } from "../../../config/model/apps/resolved";
-import { nearest } from "../../../config/base/nearest";
+import { appsIn } from "../../../platform/apps/model/resolved";
+import { nearest } from "../../../base/nearest";
 import { formatValue } from "../../../config/problems/problem";
 import { ownersOf } from "../../backups/data/each";
 import { type Gap, gapsOf } from "../../backups/data/gaps";

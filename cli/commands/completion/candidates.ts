@@ -1,4 +1,4 @@
-import { stackNames } from "../../../config/base/pulumi/stackNames";
+import { stackNames } from "../../../base/pulumi/stackNames";
 import type {
   CommandDefinition,
   GroupDefinition,

@@ -1,7 +1,7 @@
 import type {
   PersistentVolume,
   PersistentVolumeClaim,
-} from "../../../config/base/kubernetes/kinds/builtIn";
+} from "../../../base/kubernetes/kinds/builtIn";
 import { csiDrivers, machineStorageClass } from "../../../config/model/storage/volumeClasses";
 import { claimOfVolume } from "../../backups/loss/loss";
 import type { Claim } from "../../stack/state/destruction";

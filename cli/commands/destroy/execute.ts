@@ -1,6 +1,6 @@
-import { problemOfError } from "../../../config/base/fixableError";
-import { messageOf } from "../../../config/base/messageOf";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { problemOfError } from "../../../base/fixableError";
+import { messageOf } from "../../../base/messageOf";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { isTransient, NotYet } from "../../base/wait";
 import type { Accounts } from "../../deploy/removal/accounts";
 import { without } from "../../deploy/removal/stateEdits";

@@ -1,5 +1,5 @@
-import { FixableError } from "../../../config/base/fixableError";
-import { messageOf } from "../../../config/base/messageOf";
+import { FixableError } from "../../../base/fixableError";
+import { messageOf } from "../../../base/messageOf";
 import type { Site } from "../../../config/sections/settings";
 import type { Account, Accounts } from "../../deploy/removal/accounts";
 import {

@@ -1,4 +1,4 @@
-import { datastoreOfClass } from "../../../config/model/cluster/claims";
+import { datastoreOfClass } from "../../../platform/settings/claims";
 import { proxmoxHosts } from "../../../config/model/nodes/proxmoxHosts";
 import { csiDrivers, siteOfClass } from "../../../config/model/storage/volumeClasses";
 import type { Settings } from "../../../config/sections/settings";

@@ -1,4 +1,4 @@
-import { uniqueBy } from "../../../config/base/uniqueBy";
+import { uniqueBy } from "../../../base/uniqueBy";
 import { isOwnMachine } from "../../../config/model/nodes/topology";
 import type { NodeSettings } from "../../../config/sections/settings";
 import { NotYet } from "../../base/wait";

@@ -1,6 +1,6 @@
-import { FixableError } from "../../../config/base/fixableError";
-import { numberAt, objectsAt, textAt } from "../../../config/base/json";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { FixableError } from "../../../base/fixableError";
+import { numberAt, objectsAt, textAt } from "../../../base/json";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import type { Settings } from "../../../config/sections/settings";
 import type { Accounts } from "../../deploy/removal/accounts";
 import type { Disk } from "../../deploy/removal/proxmox";

@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { nameFindings } from "../../stack/findings";
-import { FixableError } from "../../../config/base/fixableError";
-import { journalName } from "../../../config/base/pulumi/restoreRun";
-import { messageOf } from "../../../config/base/messageOf";
-import { type ExportedState, pendingOperations } from "../../../config/base/pulumi/state";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { FixableError } from "../../../base/fixableError";
+import { journalName } from "../../../config/run/restoreRun";
+import { messageOf } from "../../../base/messageOf";
+import { type ExportedState, pendingOperations } from "../../../base/pulumi/state";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { siteOfClass } from "../../../config/model/storage/volumeClasses";
 import type { Site } from "../../../config/sections/settings";
 import { keptOwnerId } from "../../../config/deployed/state/dnsOwner";

@@ -1,4 +1,4 @@
-import { nearest } from "../../../config/base/nearest";
+import { nearest } from "../../../base/nearest";
 import { UsageError } from "../../base/command/exitCodes";
 import { maskSecrets } from "../../base/terminal/printable";
 import type { Check } from "../../health/checks/check";

@@ -11,10 +11,10 @@ const common = (key: string) =>
     needs: (): Needs => ({ tools: ["pulumi"], passphrase: "stored" }),
   }) as const;
 
-const login = () => import("../../../features/login/command");
-const monitoring = () => import("../../../features/monitoring/command");
-const postgres = () => import("../../../features/postgres/command");
-const remoteAccess = () => import("../../../features/remoteAccess/command");
+const login = () => import("../../../platform/features/login/command");
+const monitoring = () => import("../../../platform/features/monitoring/command");
+const postgres = () => import("../../../platform/features/postgres/command");
+const remoteAccess = () => import("../../../platform/features/remoteAccess/command");
 
 const dashboards = (key: string): Command =>
   defineCommand({

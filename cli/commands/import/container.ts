@@ -1,9 +1,9 @@
-import { imageNameOf } from "../../../config/model/images/imageName";
-import { releaseOf } from "../../../config/model/images/tags";
-import { marked } from "../../../config/checks/input/markedValues";
-import { type LostPlace, lostPlaceIn } from "../../../config/model/backups/dataPlace";
-import { postgresRootOf } from "../../../config/model/images/databaseImages";
-import { isRecord, ownValue, textOrEmpty, valueAt } from "../../../config/base/values";
+import { imageNameOf } from "../../../platform/apps/images/imageName";
+import { releaseOf } from "../../../platform/apps/images/tags";
+import { marked } from "../../../platform/apps/checks/markedValues";
+import { type LostPlace, lostPlaceIn } from "../../../platform/backups/model/dataPlace";
+import { postgresRootOf } from "../../../platform/apps/images/databaseImages";
+import { isRecord, ownValue, textOrEmpty, valueAt } from "../../../base/values";
 import type { Entries } from "./composeFile";
 import type { AppDraft } from "./draft";
 import { argumentsOf, environmentOf } from "./environment";

@@ -1,5 +1,5 @@
-import { textOrEmpty } from "../../../config/base/values";
-import { appKeys, type DeviceKeys } from "../../../features/devices/schema";
+import { textOrEmpty } from "../../../base/values";
+import { appKeys, type DeviceKeys } from "../../../platform/features/devices/schema";
 import type { AppDraft } from "./draft";
 import { asList, textIn } from "./service";
 

@@ -1,11 +1,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { FixableError } from "../../../config/base/fixableError";
-import { PassphraseCipher } from "../../../config/base/secrets/passphraseCipher";
+import { FixableError } from "../../../base/fixableError";
+import { PassphraseCipher } from "../../../base/secrets/passphraseCipher";
 import type { ParsedStackFile } from "../../../platform/stackFile/parsedStackFile";
 import { parseYaml } from "../../../config/file/yamlText";
 import { UsageError } from "../../base/command/exitCodes";
-import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
+import { withTemporaryFolder } from "../../../base/temporaryFolder";
 import type { StackContext } from "../../stack/context";
 
 type Context = Pick<StackContext, "stack" | "interruption" | "prepare" | "pulumi">;

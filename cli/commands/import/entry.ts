@@ -1,5 +1,5 @@
-import { marked } from "../../../config/checks/input/markedValues";
-import { valueAt } from "../../../config/base/values";
+import { marked } from "../../../platform/apps/checks/markedValues";
+import { valueAt } from "../../../base/values";
 import type { Entries } from "./composeFile";
 import {
   capabilitiesOf,

@@ -1,4 +1,4 @@
-import { marked } from "../../../config/checks/input/markedValues";
+import { marked } from "../../../platform/apps/checks/markedValues";
 import { lanAddressIn, replaceAddresses } from "./addresses";
 import { databaseVariable, secondDatabaseIn, withDatabaseLogin } from "./databaseLogin";
 import type { AppDraft } from "./draft";

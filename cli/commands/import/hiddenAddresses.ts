@@ -1,4 +1,4 @@
-import { marked } from "../../../config/checks/input/markedValues";
+import { marked } from "../../../platform/apps/checks/markedValues";
 import { addressesIn, addressesInFiles, allAddressesOf } from "./addresses";
 import { databaseVariable, variablesOfSecretFile } from "./databaseLogin";
 import type { AppDraft } from "./draft";

@@ -1,4 +1,4 @@
-import { shellWord } from "../../../config/base/shell";
+import { shellWord } from "../../../base/shell";
 import type { Entries } from "./composeFile";
 import type { AppDraft } from "./draft";
 import { servicesOfPod } from "./pods";

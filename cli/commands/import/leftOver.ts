@@ -1,5 +1,5 @@
-import { splitWords } from "../../../config/base/splitWords";
-import { isRecord, ownValue, textOrEmpty, valueAt } from "../../../config/base/values";
+import { splitWords } from "../../../base/splitWords";
+import { isRecord, ownValue, textOrEmpty, valueAt } from "../../../base/values";
 import { asMap, type ComposeFile, type Entries } from "./composeFile";
 import { capabilitiesOf, seconds } from "./container";
 import type { AppDraft } from "./draft";

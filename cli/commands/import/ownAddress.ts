@@ -1,4 +1,4 @@
-import { marked } from "../../../config/checks/input/markedValues";
+import { marked } from "../../../platform/apps/checks/markedValues";
 import type { AppDraft } from "./draft";
 import { parseAddress, isOwnVariable } from "./ownHosts";
 import type { Pod } from "./pods";

@@ -1,4 +1,4 @@
-import { textOrEmpty, valueAt } from "../../../config/base/values";
+import { textOrEmpty, valueAt } from "../../../base/values";
 import { type ServiceAddress, allAddressesOf } from "./addresses";
 import { ownHostsOf } from "./ownHosts";
 import type { ImageFacts } from "./registry";

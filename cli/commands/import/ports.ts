@@ -1,5 +1,5 @@
-import { marked } from "../../../config/checks/input/markedValues";
-import { cachePort } from "../../../config/model/apps/containers";
+import { marked } from "../../../platform/apps/checks/markedValues";
+import { cachePort } from "../../../platform/apps/model/containers";
 import { allAddressesOf } from "./addresses";
 import type { Entries } from "./composeFile";
 import type { AppDraft } from "./draft";

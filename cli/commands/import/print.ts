@@ -1,8 +1,8 @@
 import { Document, isPair, isScalar, visit } from "yaml";
-import { marksIn } from "../../../config/checks/input/markedValues";
-import { programSecret } from "../../../config/model/apps/names";
-import { entryOf } from "../../../config/model/apps/readyMadeSettings";
-import { isRecord } from "../../../config/base/values";
+import { marksIn } from "../../../platform/apps/checks/markedValues";
+import { programSecret } from "../../../platform/apps/model/names";
+import { entryOf } from "../../../platform/apps/model/readyMadeSettings";
+import { isRecord } from "../../../base/values";
 import { indentedLines } from "../../stack/project/stackEdit";
 import { defaultLimitMiB } from "./container";
 import { membersOf } from "./pods";

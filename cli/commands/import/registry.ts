@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { imageNameOf } from "../../../config/model/images/imageName";
+import { imageNameOf } from "../../../platform/apps/images/imageName";
 import { readImage } from "../../base/http/registryImage";
 
 /* What a registry says about a public image, by the OCI distribution API. */

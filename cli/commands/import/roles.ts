@@ -1,8 +1,8 @@
-import { readyMadeEntries } from "../../../catalog/apps/entries";
-import type { ReadyMade } from "../../../catalog/apps/entry";
-import { ownValue } from "../../../config/base/values";
-import { imageNameOf, repositoryOf } from "../../../config/model/images/imageName";
-import { databaseImageOf, databasePorts } from "../../../config/model/images/databaseImages";
+import { readyMadeEntries } from "../../../platform/readyMade/entries";
+import type { ReadyMade } from "../../../platform/readyMade/entry";
+import { ownValue } from "../../../base/values";
+import { imageNameOf, repositoryOf } from "../../../platform/apps/images/imageName";
+import { databaseImageOf, databasePorts } from "../../../platform/apps/images/databaseImages";
 import type { Service } from "./service";
 
 /* What a service is, by its image. */

@@ -1,5 +1,5 @@
 import { formatValue } from "../../../config/problems/problem";
-import { textOrEmpty } from "../../../config/base/values";
+import { textOrEmpty } from "../../../base/values";
 import { UsageError } from "../../base/command/exitCodes";
 import type { ComposeFile, Entries } from "./composeFile";
 import { sharesVolume } from "./pods";

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { formatValue } from "../../../config/problems/problem";
-import { isRecord, textOrEmpty, valueAt } from "../../../config/base/values";
+import { isRecord, textOrEmpty, valueAt } from "../../../base/values";
 import { asMap, type ComposeFile, type Entries } from "./composeFile";
 import { isFile } from "./sources";
 import { withoutUnset } from "./variables";

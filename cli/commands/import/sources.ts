@@ -2,10 +2,10 @@ import { isUtf8 } from "node:buffer";
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import { staysInside } from "../../../config/file/projectFile";
 import { formatCount, yamlLimits } from "../../../config/file/yamlLimits";
-import { decodeText } from "../../../config/base/text";
+import { decodeText } from "../../../base/text";
 import { UsageError } from "../../base/command/exitCodes";
 import { parseVariables, type Variables, withoutUnset, withTilde } from "./variables";
 

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { shellWord } from "../../../config/base/shell";
-import { marked } from "../../../config/checks/input/markedValues";
-import { valueAt } from "../../../config/base/values";
+import { shellWord } from "../../../base/shell";
+import { marked } from "../../../platform/apps/checks/markedValues";
+import { valueAt } from "../../../base/values";
 import { dataDirectoryOf, lostPlaceWith, mountsInDocker } from "./container";
 import { variablesOfSecretFile } from "./databaseLogin";
 import { otherDevice } from "./devices";

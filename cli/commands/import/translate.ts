@@ -1,5 +1,5 @@
 import path from "node:path";
-import { textOrEmpty } from "../../../config/base/values";
+import { textOrEmpty } from "../../../base/values";
 import type { ComposeFile, Entries } from "./composeFile";
 import type { AppDraft } from "./draft";
 import { entryOf } from "./entry";

@@ -1,4 +1,4 @@
-import { FixableError } from "../../../config/base/fixableError";
+import { FixableError } from "../../../base/fixableError";
 
 /* Interpolation and `.env` files, as the Compose Specification defines them. */
 

@@ -1,5 +1,5 @@
-import { mayBeHttp } from "../../../config/model/network/knownPorts";
-import { textOrEmpty, valueAt } from "../../../config/base/values";
+import { mayBeHttp } from "../../../platform/apps/model/knownPorts";
+import { textOrEmpty, valueAt } from "../../../base/values";
 import type { ServiceAddress } from "./addresses";
 import { ownHostsOf } from "./ownHosts";
 import type { ImageFacts } from "./registry";

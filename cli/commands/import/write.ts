@@ -1,12 +1,12 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { marksIn } from "../../../config/checks/input/markedValues";
-import { projectDirectory } from "../../../config/base/root";
-import { readParsedStack, readStackFile } from "../../../config/file/stackFile";
+import { marksIn } from "../../../platform/apps/checks/markedValues";
+import { projectDirectory } from "../../../base/root";
+import { readParsedStack, readStackFile } from "../../../platform/stackFile/stackFile";
 import type { ParsedStackFile } from "../../../platform/stackFile/parsedStackFile";
-import { textOrEmpty, valueAt } from "../../../config/base/values";
-import { isMisdecoded } from "../../../config/base/text";
-import { features } from "../../../features";
+import { textOrEmpty, valueAt } from "../../../base/values";
+import { isMisdecoded } from "../../../base/text";
+import { features } from "../../../platform/features";
 import { UsageError } from "../../base/command/exitCodes";
 import { rewriteFile } from "../../base/files/newFile";
 import type { StackContext } from "../../stack/context";

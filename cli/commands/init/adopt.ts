@@ -1,10 +1,10 @@
 import { isMap, parseDocument } from "yaml";
 import { withoutDeployment } from "../../../config/checks/common/judgeFindings";
 import { neededCoreSecrets } from "../../../config/model/cluster/neededSecrets";
-import { parseSettings } from "../../../config/stackSettings";
-import { valueAt } from "../../../config/base/values";
-import { features } from "../../../features";
-import { urlSecrets } from "../../../features/monitoring/schema";
+import { parseSettings } from "../../../platform/stackFile/stackSettings";
+import { valueAt } from "../../../base/values";
+import { features } from "../../../platform/features";
+import { urlSecrets } from "../../../platform/features/monitoring/schema";
 import type { Interview } from "../../deploy/interview/interview";
 import { showSetup, tokenIn } from "../../deploy/interview/proxmoxAccount";
 import type { QuestionKey } from "../../deploy/interview/questions";

@@ -1,4 +1,4 @@
-import { urlSecrets } from "../../../features/monitoring/schema";
+import { urlSecrets } from "../../../platform/features/monitoring/schema";
 import { InvalidAnswer } from "../../deploy/interview/answers";
 import type { Interview } from "../../deploy/interview/interview";
 import { refuseIdle } from "./answers";

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { z } from "zod";
-import type { PassphraseCipher } from "../../../config/base/secrets/passphraseCipher";
-import { replaceFile } from "../../../config/base/replaceFile";
+import type { PassphraseCipher } from "../../../base/secrets/passphraseCipher";
+import { replaceFile } from "../../../base/replaceFile";
 import { findPassphrase, generatePassphrase, type Passphrase } from "../../backups/keys";
 import { UsageError } from "../../base/command/exitCodes";
 import type { KeyMaker } from "../../base/machine";

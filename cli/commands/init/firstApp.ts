@@ -1,7 +1,7 @@
-import { readyMadeEntries, type ReadyMadeName } from "../../../catalog/apps/entries";
-import { lanNodesOf } from "../../../config/model/apps/lanAddress";
+import { readyMadeEntries, type ReadyMadeName } from "../../../platform/readyMade/entries";
+import { lanNodesOf } from "../../../platform/apps/model/lanAddress";
 import { validate } from "../../../platform/settings/validate";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import type { Interview } from "../../deploy/interview/interview";
 import { isNone, refuseIdle } from "./answers";
 import type { StackDocument } from "./stackDocument";

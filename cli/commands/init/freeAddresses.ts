@@ -1,5 +1,5 @@
 import { networkInterfaces } from "node:os";
-import { contains, rangeOf } from "../../../config/base/cidr";
+import { contains, rangeOf } from "../../../base/cidr";
 import { tcpError } from "../../base/tcp";
 
 /** Routers lease from the start of a network more often than from its end. */

@@ -1,10 +1,10 @@
 import { z } from "zod";
 import { homeLan } from "../../../config/checks/network/homeLan";
 import { overlappingNetworks } from "../../../config/checks/network/networks";
-import { contains, networkOf, overlap } from "../../../config/base/cidr";
+import { contains, networkOf, overlap } from "../../../base/cidr";
 import { ipv4, ipv4Cidr } from "../../../config/sections/values/formats";
 import { formatValue } from "../../../config/problems/problem";
-import { settingsSchema } from "../../../config/sections/stackSchema";
+import { settingsSchema } from "../../../platform/settings/schema";
 import { UnavailableError } from "../../base/unavailableError";
 import { InvalidAnswer, listIn, parseAnswer, refuseProblems } from "../../deploy/interview/answers";
 import type { Interview } from "../../deploy/interview/interview";

@@ -2,12 +2,12 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { type Document, isMap, isNode, isScalar, parseDocument, visit } from "yaml";
-import type { PassphraseCipher } from "../../../config/base/secrets/passphraseCipher";
+import type { PassphraseCipher } from "../../../base/secrets/passphraseCipher";
 import { hasVendor } from "../../../config/model/nodes/topology";
-import { packageDirectory } from "../../../config/base/root";
+import { packageDirectory } from "../../../base/root";
 import type { NodeSettings, Site } from "../../../config/sections/settings";
 import { validate } from "../../../platform/settings/validate";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import { suggestedApps, suggestedLogin } from "./suggestions";
 
 type Path = readonly [section: string, ...keys: (string | number)[]];

@@ -1,12 +1,12 @@
 import { stringify } from "yaml";
-import { readyMadeEntries, type ReadyMadeName } from "../../../catalog/apps/entries";
-import { lanNodesOf, lanPortsFor } from "../../../config/model/apps/lanAddress";
+import { readyMadeEntries, type ReadyMadeName } from "../../../platform/readyMade/entries";
+import { lanNodesOf, lanPortsFor } from "../../../platform/apps/model/lanAddress";
 import { privateNameMessage } from "../../../config/checks/dns/privateNames";
-import { factsOf } from "../../../config/model/apps/readyMadeSettings";
+import { factsOf } from "../../../platform/apps/model/readyMadeSettings";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import { validate } from "../../../platform/settings/validate";
-import { textOrEmpty, valueAt } from "../../../config/base/values";
-import { features } from "../../../features";
+import { textOrEmpty, valueAt } from "../../../base/values";
+import { features } from "../../../platform/features";
 
 type Sections = Readonly<Record<string, unknown>>;
 

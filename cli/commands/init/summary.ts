@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { defaultVersions } from "../../../catalog/images";
-import { readParsedStack } from "../../../config/file/stackFile";
-import { textOrEmpty, valueAt } from "../../../config/base/values";
+import { readParsedStack } from "../../../platform/stackFile/stackFile";
+import { textOrEmpty, valueAt } from "../../../base/values";
 import { defaultTalosFor } from "../../../catalog/talosVersions";
 import { linuxProblem } from "../../base/lab/linux";
 import { table } from "../../base/terminal/table";

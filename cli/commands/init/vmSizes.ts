@@ -1,4 +1,4 @@
-import { sum } from "../../../config/base/sum";
+import { sum } from "../../../base/sum";
 import type { ClusterResource } from "../../stack/vendors/proxmox";
 
 export interface VmSize {

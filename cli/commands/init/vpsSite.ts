@@ -1,4 +1,4 @@
-import { FixableError } from "../../../config/base/fixableError";
+import { FixableError } from "../../../base/fixableError";
 import { adminNetworks } from "../../../config/checks/network/adminNetworks";
 import { hostBits } from "../../../config/checks/network/networks";
 import { placeholderProblems } from "../../../config/checks/input/placeholders";

@@ -1,4 +1,4 @@
-import { readStackFile } from "../../../config/file/stackFile";
+import { readStackFile } from "../../../platform/stackFile/stackFile";
 import { refuseSeveral } from "../../base/command/exitCodes";
 import { startLabProgram } from "../../base/lab/labProgram";
 import { requireLinux } from "../../base/lab/linux";

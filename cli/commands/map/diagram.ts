@@ -1,6 +1,6 @@
 import { totalEuros } from "../../../config/model/cost/bill";
 import { clusterMtu } from "../../../config/model/network/mtuChain";
-import { sum } from "../../../config/base/sum";
+import { sum } from "../../../base/sum";
 import { hostOf, isVm, topologyOf, vendorOf } from "../../../config/model/nodes/topology";
 import type { Settings, Site } from "../../../config/sections/settings";
 import { plural } from "../../base/terminal/amounts";

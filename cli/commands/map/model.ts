@@ -1,8 +1,8 @@
 import type { Bill } from "../../../config/model/cost/bill";
-import { sum } from "../../../config/base/sum";
+import { sum } from "../../../base/sum";
 import type { NodeSettings, Settings } from "../../../config/sections/settings";
 import { serverTypes } from "../../../config/sections/values/serverTypes";
-import { sharedCluster } from "../../../features/postgres/databases";
+import { sharedCluster } from "../../../platform/features/postgres/databases";
 
 export interface MapPod {
   /** Undefined if no node takes it. */

@@ -1,9 +1,9 @@
-import type { App } from "../../../config/model/apps/apps";
-import type { Failure, FailureImpact } from "../../../config/model/cluster/failureImpact";
-import { isHomeOnly } from "../../../config/model/network/homeAccess";
-import { valueAt } from "../../../config/base/values";
+import type { App } from "../../../platform/apps/model/apps";
+import type { Failure, FailureImpact } from "../../../platform/settings/failureImpact";
+import { isHomeOnly } from "../../../config/model/network/appAccess";
+import { valueAt } from "../../../base/values";
 import type { Settings } from "../../../config/sections/settings";
-import { appDatabase, sharedCluster } from "../../../features/postgres/databases";
+import { appDatabase, sharedCluster } from "../../../platform/features/postgres/databases";
 import {
   type ClusterMap,
   databaseTitle,

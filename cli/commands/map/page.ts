@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { totalEuros } from "../../../config/model/cost/bill";
-import type { StateResource } from "../../../config/base/pulumi/state";
-import { sum } from "../../../config/base/sum";
+import type { StateResource } from "../../../base/pulumi/state";
+import { sum } from "../../../base/sum";
 import type { Settings } from "../../../config/sections/settings";
 import { timeText } from "../../backups/data/text";
 import { billOf, eurosIfNew } from "../../deploy/cost/monthlyCost";

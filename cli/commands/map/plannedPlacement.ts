@@ -1,10 +1,10 @@
-import { appsIn } from "../../../config/model/apps/resolved";
-import { isStopped } from "../../../config/model/apps/stopped";
+import { appsIn } from "../../../platform/apps/model/resolved";
+import { isStopped } from "../../../platform/apps/model/stopped";
 import { hasGpu } from "../../../config/model/nodes/labels";
-import { type App, sidecarsOf } from "../../../config/model/apps/apps";
-import { homeAccessPods } from "../../../config/model/network/homeAccess";
+import { type App, sidecarsOf } from "../../../platform/apps/model/apps";
+import { homeAccessPods } from "../../../config/model/network/appAccess";
 import { type InstalledPods, installedPods } from "../../../config/model/cluster/memory";
-import { sum } from "../../../config/base/sum";
+import { sum } from "../../../base/sum";
 import { isUntainted, topologyOf } from "../../../config/model/nodes/topology";
 import type { NodeSettings, Settings, Site } from "../../../config/sections/settings";
 import { hasClaim } from "../../deploy/cost/claims";

@@ -1,8 +1,8 @@
-import { firewallRules } from "../../../components/machines/firewallRules";
-import { publishedPorts } from "../../../components/gateway/publishedPorts";
-import { appsIn } from "../../../config/model/apps/resolved";
+import { firewallRules } from "../../../components/talosNode/machines/firewallRules";
+import { publishedPorts } from "../../../components/shared/gateway/publishedPorts";
+import { appsIn } from "../../../platform/apps/model/resolved";
 import { featurePortsOf, portText, publishedPortsOf } from "../../../config/model/network/ports";
-import { isHomeOnly } from "../../../config/model/network/homeAccess";
+import { isHomeOnly } from "../../../config/model/network/appAccess";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import type { Settings, Site } from "../../../config/sections/settings";
 

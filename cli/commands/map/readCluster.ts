@@ -1,4 +1,4 @@
-import { type JsonObject, objectsAt } from "../../../config/base/json";
+import { type JsonObject, objectsAt } from "../../../base/json";
 import type { Cluster } from "../../stack/cluster/cluster";
 import type { ClusterObjects } from "./livePlacement";
 

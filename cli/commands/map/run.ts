@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { FixableError } from "../../../config/base/fixableError";
-import { messageOf } from "../../../config/base/messageOf";
-import { readStackFile } from "../../../config/file/stackFile";
+import { FixableError } from "../../../base/fixableError";
+import { messageOf } from "../../../base/messageOf";
+import { readStackFile } from "../../../platform/stackFile/stackFile";
 import { refuseSeveral, UsageError } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";
 import type { StackContext } from "../../stack/context";

@@ -2,7 +2,7 @@ import {
   type Failure,
   type FailureImpact,
   failureImpact,
-} from "../../../config/model/cluster/failureImpact";
+} from "../../../platform/settings/failureImpact";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import type { NodeSettings, Site } from "../../../config/sections/settings";
 import { plural } from "../../base/terminal/amounts";

@@ -1,8 +1,8 @@
-import { appsIn } from "../../../config/model/apps/resolved";
-import { isStopped } from "../../../config/model/apps/stopped";
+import { appsIn } from "../../../platform/apps/model/resolved";
+import { isStopped } from "../../../platform/apps/model/stopped";
 import { totalEuros } from "../../../config/model/cost/bill";
 import { featureHostnames } from "../../../config/model/network/gatewayListeners";
-import { isHomeOnly } from "../../../config/model/network/homeAccess";
+import { isHomeOnly } from "../../../config/model/network/appAccess";
 import { hetznerPrices } from "../../../config/model/cost/hetznerPrices";
 import type { Settings } from "../../../config/sections/settings";
 import { type Content, euros, type Markup, markup } from "./html";

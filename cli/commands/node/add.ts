@@ -1,18 +1,21 @@
 import path from "node:path";
 import { stringify } from "yaml";
-import type { ClientCredentials } from "../../../components/certificates/clientCertificate";
-import { administratorCredentials, decoded } from "../../../components/certificates/credentials";
-import { linkRefusals, refusalText } from "../../../components/machines/own/installation";
-import { FixableError } from "../../../config/base/fixableError";
+import type { ClientCredentials } from "../../../components/shared/certificates/clientCertificate";
+import {
+  administratorCredentials,
+  decoded,
+} from "../../../components/shared/certificates/credentials";
+import { linkRefusals, refusalText } from "../../../components/talosNode/machines/own/installation";
+import { FixableError } from "../../../base/fixableError";
 import { dnsLabel } from "../../../config/sections/values/formats";
 import type { MachineNode } from "../../../config/model/nodes/topology";
 import { formatValue } from "../../../config/problems/problem";
 import type { AnyShare } from "../../../config/sections/sharedStorage";
-import { readStackFile } from "../../../config/file/stackFile";
-import { parseStackFile } from "../../../config/file/stackText";
+import { readStackFile } from "../../../platform/stackFile/stackFile";
+import { parseStackFile } from "../../../platform/stackFile/stackText";
 import { validate } from "../../../platform/settings/validate";
-import { isRecord, textOrEmpty, valueAt } from "../../../config/base/values";
-import { features } from "../../../features";
+import { isRecord, textOrEmpty, valueAt } from "../../../base/values";
+import { features } from "../../../platform/features";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { rewriteFile } from "../../base/files/newFile";
 import { once } from "../../base/once";

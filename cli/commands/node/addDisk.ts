@@ -1,4 +1,8 @@
-import { contentsText, eraseCode, gibOf } from "../../../components/machines/own/hardware";
+import {
+  contentsText,
+  eraseCode,
+  gibOf,
+} from "../../../components/talosNode/machines/own/hardware";
 import { shareDirectory, shareKey, shareName } from "../../../config/model/storage/machineShares";
 import { dnsLabel } from "../../../config/sections/values/formats";
 import { diskSelector } from "../../../config/sections/machine";

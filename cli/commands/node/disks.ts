@@ -6,8 +6,8 @@ import {
   type Hardware,
   momentCode,
   partitionOf,
-} from "../../../components/machines/own/hardware";
-import { talosLabels, volumesLabel } from "../../../components/machines/own/installation";
+} from "../../../components/talosNode/machines/own/hardware";
+import { talosLabels, volumesLabel } from "../../../components/talosNode/machines/own/installation";
 import { shareKey } from "../../../config/model/storage/machineShares";
 import { diskSelector } from "../../../config/sections/machine";
 import type { MachineNode } from "../../../config/model/nodes/topology";

@@ -1,13 +1,13 @@
-import type { ClientCredentials } from "../../../components/certificates/clientCertificate";
-import { configWithoutOrder, orderFormat } from "../../../components/machines/own/format";
+import type { ClientCredentials } from "../../../components/shared/certificates/clientCertificate";
+import { configWithoutOrder, orderFormat } from "../../../components/talosNode/machines/own/format";
 import {
   contentsText,
   type Disk,
   momentCode,
   partitionOf,
   wipe,
-} from "../../../components/machines/own/hardware";
-import { FixableError } from "../../../config/base/fixableError";
+} from "../../../components/talosNode/machines/own/hardware";
+import { FixableError } from "../../../base/fixableError";
 import { formatValue } from "../../../config/problems/problem";
 import { UsageError } from "../../base/command/exitCodes";
 import { NotYet } from "../../base/wait";

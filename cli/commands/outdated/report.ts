@@ -1,5 +1,5 @@
-import { imageVersion } from "../../../config/model/images/version";
-import { tagOf } from "../../../config/base/versions";
+import { imageVersion } from "../../../platform/apps/images/version";
+import { tagOf } from "../../../base/versions";
 import { titledTable } from "../../base/terminal/table";
 import type { PinResult } from "../../deploy/versions/lookUp";
 

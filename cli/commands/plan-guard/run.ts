@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import { decodeLossy } from "../../../config/base/text";
+import { decodeLossy } from "../../../base/text";
 import { exitCodes } from "../../base/command/exitCodes";
 import type { Terminal } from "../../base/terminal/terminal";
 import { applyOverrides, isRefused, readOverrides } from "../../deploy/guard/overrides";

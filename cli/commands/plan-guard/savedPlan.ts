@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { tryParseJson } from "../../../config/base/json";
+import { tryParseJson } from "../../../base/json";
 import { actionOf, type Plan } from "../../deploy/guard/plan";
 import { PlanError } from "../../deploy/guard/planError";
 

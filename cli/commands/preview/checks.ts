@@ -1,9 +1,9 @@
 import { placeholderProblems } from "../../../config/checks/input/placeholders";
 import { ConfigError } from "../../../config/problems/configError";
-import type { ReadState } from "../../../config/base/pulumi/cli";
+import type { ReadState } from "../../../base/pulumi/cli";
 import type { Settings } from "../../../config/sections/settings";
-import { parseSettings } from "../../../config/stackSettings";
-import { features } from "../../../features";
+import { parseSettings } from "../../../platform/stackFile/stackSettings";
+import { features } from "../../../platform/features";
 import { validateMachineConfigs } from "../../deploy/render/machineConfigs";
 import type { StackContext } from "../../stack/context";
 

@@ -1,4 +1,4 @@
-import { isRecord } from "../../../config/base/values";
+import { isRecord } from "../../../base/values";
 import { isAmbiguous, masked, piecesOf } from "../../../config/problems/masking";
 
 const hiddenKey = /^(env|files|(hybrid:)?helmValues)$/;

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, renameSync } from "node:fs";
 import path from "node:path";
-import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
-import { StackFileError } from "../../../config/file/stackFile";
+import { withTemporaryFolder } from "../../../base/temporaryFolder";
+import { StackFileError } from "../../../platform/stackFile/stackFile";
 import { encryptionSaltOf } from "../../../simulation/engine/dummyStack";
 import { makeStack } from "../../../simulation/engine/makeStack";
 import {

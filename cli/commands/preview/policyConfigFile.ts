@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import { FixableError } from "../../../config/base/fixableError";
-import { messageOf } from "../../../config/base/messageOf";
+import { FixableError } from "../../../base/fixableError";
+import { messageOf } from "../../../base/messageOf";
 
 const option = "--policy-pack-config";
 

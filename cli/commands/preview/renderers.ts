@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
-import { messageOf } from "../../../config/base/messageOf";
-import { parseFacts } from "../../../config/base/pulumi/runFacts";
+import { messageOf } from "../../../base/messageOf";
+import { parseFacts } from "../../../config/run/runFacts";
 import type { StackContext } from "../../stack/context";
 
 /* The policy pack starts Helm and kubectl only for a program with a chart or a Kustomize directory. */

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { messageOf } from "../../../config/base/messageOf";
-import { packageDirectory } from "../../../config/base/root";
+import { messageOf } from "../../../base/messageOf";
+import { packageDirectory } from "../../../base/root";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";
 import { checkPolicyConfigFiles } from "./policyConfigFile";

@@ -1,9 +1,9 @@
-import { schematic, snapshotLabels } from "../../../components/talos/schematic";
+import { schematic, snapshotLabels } from "../../../components/talosNode/machineConfig/schematic";
 import { withDefaultTalos } from "../../../config/model/nodes/defaultTalos";
-import { settingsSchema } from "../../../config/sections/stackSchema";
-import { parseStackFile } from "../../../config/file/stackText";
+import { settingsSchema } from "../../../platform/settings/schema";
+import { parseStackFile } from "../../../platform/stackFile/stackText";
 import { validParts } from "../../../config/sections/values/validParts";
-import { valueAt } from "../../../config/base/values";
+import { valueAt } from "../../../base/values";
 import { addSnapshot } from "../../../simulation/hetzner/catalogue";
 import { HetznerCloud } from "../../../simulation/hetzner/cloud";
 import type { Store } from "../../../simulation/store";

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { Reader } from "protobufjs";
-import { hasEtcdData } from "../../../components/gate/machineState";
-import { FixableError } from "../../../config/base/fixableError";
-import type { VolumeAttachment } from "../../../config/base/kubernetes/kinds/builtIn";
-import { messageOf } from "../../../config/base/messageOf";
-import { shellWord } from "../../../config/base/shell";
-import { datastoreOfClass } from "../../../config/model/cluster/claims";
+import { hasEtcdData } from "../../../components/talosNode/gate/machineState";
+import { FixableError } from "../../../base/fixableError";
+import type { VolumeAttachment } from "../../../base/kubernetes/kinds/builtIn";
+import { messageOf } from "../../../base/messageOf";
+import { shellWord } from "../../../base/shell";
+import { datastoreOfClass } from "../../../platform/settings/claims";
 import { csiDrivers } from "../../../config/model/storage/volumeClasses";
 import type { Site } from "../../../config/sections/settings";
 import { RestoreLease } from "../../backups/loss/lease";

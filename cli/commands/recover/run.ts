@@ -1,7 +1,7 @@
 // @lazyImports
 import { existsSync } from "node:fs";
-import { recoveryVariable } from "../../../config/base/pulumi/recoveryRun";
-import { refuseMisreadValues } from "../../../config/file/rewriteGuard";
+import { recoveryVariable } from "../../../config/run/recoveryRun";
+import { refuseMisreadValues } from "../../../platform/stackFile/rewriteGuard";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";
 import { removeCorruptAttributes, unlock } from "../../stack/state/lock";

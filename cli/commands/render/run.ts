@@ -1,9 +1,9 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { snapshotCommands } from "../../../components/machines/snapshotCommands";
-import { checkWithEngine } from "../../../config/file/engineParser";
+import { snapshotCommands } from "../../../components/talosNode/machines/snapshotCommands";
+import { checkWithEngine } from "../../../platform/stackFile/engineParser";
 import { hasSite } from "../../../config/model/nodes/topology";
-import { readStackFile } from "../../../config/file/stackFile";
+import { readStackFile } from "../../../platform/stackFile/stackFile";
 import { validateMachineConfigs } from "../../deploy/render/machineConfigs";
 import { renderedFiles } from "../../deploy/render/renderedFiles";
 import type { Invocation } from "../../stack/command";

@@ -1,6 +1,6 @@
-import { FixableError } from "../../../config/base/fixableError";
-import { type Json, textAt, valueAt } from "../../../config/base/json";
-import { unwrapSecrets } from "../../../config/base/pulumi/state";
+import { FixableError } from "../../../base/fixableError";
+import { type Json, textAt, valueAt } from "../../../base/json";
+import { unwrapSecrets } from "../../../base/pulumi/state";
 import type { VpsNodeSettings } from "../../../config/sections/settings";
 import { jsonBody } from "../../base/http/request";
 import type { NodeContext } from "../../deploy/nodes/context";

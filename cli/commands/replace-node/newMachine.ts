@@ -1,4 +1,4 @@
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import { hostOf, isVm } from "../../../config/model/nodes/topology";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { machineOf } from "../../deploy/nodes/machine";

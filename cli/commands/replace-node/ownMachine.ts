@@ -2,7 +2,7 @@ import {
   afterReset,
   planInstallation,
   refusalText,
-} from "../../../components/machines/own/installation";
+} from "../../../components/talosNode/machines/own/installation";
 import { shareName } from "../../../config/model/storage/machineShares";
 import { machineSharesOf } from "../../../config/model/storage/shares";
 import { type MachineKeys, machineKeysOf } from "../../../config/deployed/state/nodes";

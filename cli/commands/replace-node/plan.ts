@@ -1,5 +1,8 @@
-import { type ClusterStatus, clusterStatus } from "../../../components/gate/clusterStatus";
-import type { PersistentVolume, Pod } from "../../../config/base/kubernetes/kinds/builtIn";
+import {
+  type ClusterStatus,
+  clusterStatus,
+} from "../../../components/talosNode/gate/clusterStatus";
+import type { PersistentVolume, Pod } from "../../../base/kubernetes/kinds/builtIn";
 import { topologyOf, vendorOf } from "../../../config/model/nodes/topology";
 import { machineStorageClass } from "../../../config/model/storage/volumeClasses";
 import type { NodeContext } from "../../deploy/nodes/context";

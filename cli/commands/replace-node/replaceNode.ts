@@ -1,7 +1,7 @@
-import { FixableError } from "../../../config/base/fixableError";
-import { messageOf } from "../../../config/base/messageOf";
-import { nearest } from "../../../config/base/nearest";
-import { replaceVariable } from "../../../config/base/pulumi/replaceRun";
+import { FixableError } from "../../../base/fixableError";
+import { messageOf } from "../../../base/messageOf";
+import { nearest } from "../../../base/nearest";
+import { replaceVariable } from "../../../config/run/replaceRun";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { machineIdentity, pulumiOptions } from "../../deploy/nodes/machine";
 import { otherChanges } from "../../deploy/nodes/otherChanges";

@@ -1,4 +1,4 @@
-import { shellWord } from "../../../config/base/shell";
+import { shellWord } from "../../../base/shell";
 import { refuseWithJournal, refuseWithRecord } from "../../backups/loss/unfinished";
 import { openNodes } from "../../deploy/nodes/context";
 import type { Invocation } from "../../stack/command";

@@ -1,6 +1,6 @@
-import { clusterStatus } from "../../../components/gate/clusterStatus";
-import type { PersistentVolumeClaim } from "../../../config/base/kubernetes/kinds/builtIn";
-import { messageOf } from "../../../config/base/messageOf";
+import { clusterStatus } from "../../../components/talosNode/gate/clusterStatus";
+import type { PersistentVolumeClaim } from "../../../base/kubernetes/kinds/builtIn";
+import { messageOf } from "../../../base/messageOf";
 import { isOwnMachine } from "../../../config/model/nodes/topology";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { cordonNodes, uncordon, uncordonNodes } from "../../deploy/nodes/cordons";

@@ -1,5 +1,8 @@
-import { imageKind } from "../../../components/talos/schematic";
-import { configuredInstaller, nodeInstaller } from "../../../components/talos/installer";
+import { imageKind } from "../../../components/talosNode/machineConfig/schematic";
+import {
+  configuredInstaller,
+  nodeInstaller,
+} from "../../../components/talosNode/machineConfig/installer";
 import { deployedVersions, versionKeys } from "../../../config/deployed/state/versions";
 import { schematicIdOf, shortSchematic } from "../../../config/model/nodes/schematicId";
 import type { NodeContext } from "../../deploy/nodes/context";
@@ -7,7 +10,7 @@ import { configurationUrn } from "../../deploy/nodes/health";
 import { Journal } from "../../deploy/nodes/upgradeJournal";
 import type { UpgradeTarget } from "../../deploy/nodes/upgradeSteps";
 import type { DeployedNode } from "../../stack/cluster/fromState";
-import { unwrapSecrets } from "../../../config/base/pulumi/state";
+import { unwrapSecrets } from "../../../base/pulumi/state";
 
 /**
  * A new node gets the versions of the stack file, so it would be upgraded without the checks of an upgrade.

@@ -1,5 +1,5 @@
-import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
-import { uniqueBy } from "../../../config/base/uniqueBy";
+import type { KubernetesObject } from "../../../base/kubernetes/kinds/live";
+import { uniqueBy } from "../../../base/uniqueBy";
 import type { Change } from "../../../config/problems/fix";
 import { type ClusterStorage, clusterOf, type Loss } from "../../backups/loss/loss";
 import type { UndecidedDisk } from "../../backups/loss/record";

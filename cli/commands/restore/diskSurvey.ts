@@ -1,4 +1,4 @@
-import type { PersistentVolumeClaim, Pod } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { PersistentVolumeClaim, Pod } from "../../../base/kubernetes/kinds/builtIn";
 import { readJournal, type RestoreJournal } from "../../backups/loss/journal";
 import type { Loss } from "../../backups/loss/loss";
 import { RestoreRecord, steps } from "../../backups/loss/record";

@@ -1,7 +1,7 @@
 import type {
   PersistentVolume,
   PersistentVolumeClaim,
-} from "../../../config/base/kubernetes/kinds/builtIn";
+} from "../../../base/kubernetes/kinds/builtIn";
 import {
   csiDrivers,
   machineStorageClass,

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { takeFailedConnections } from "../../../components/kubernetes/failedConnections";
-import { FixableError } from "../../../config/base/fixableError";
-import { restoreVariable, unjoinedVariable } from "../../../config/base/pulumi/restoreRun";
-import { messageOf } from "../../../config/base/messageOf";
+import { takeFailedConnections } from "../../../components/shared/kubernetes/failedConnections";
+import { FixableError } from "../../../base/fixableError";
+import { restoreVariable, unjoinedVariable } from "../../../config/run/restoreRun";
+import { messageOf } from "../../../base/messageOf";
 import { refuseOutdated, removeJournal, type RestoreJournal } from "../../backups/loss/journal";
 import { LeaseError, RestoreLease } from "../../backups/loss/lease";
 import type { DataContext } from "../../backups/loss/loss";

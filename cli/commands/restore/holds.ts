@@ -1,11 +1,11 @@
 import type {
   PersistentVolume,
   PersistentVolumeClaim,
-} from "../../../config/base/kubernetes/kinds/builtIn";
-import type { App } from "../../../config/model/apps/app";
-import { appsIn } from "../../../config/model/apps/resolved";
-import { sharedDirectoriesOf } from "../../../config/model/storage/sharedDirectories";
-import { inventoryOf } from "../../../config/model/backups/inventory";
+} from "../../../base/kubernetes/kinds/builtIn";
+import type { App } from "../../../platform/apps/model/app";
+import { appsIn } from "../../../platform/apps/model/resolved";
+import { sharedDirectoriesOf } from "../../../platform/apps/model/sharedDirectories";
+import { inventoryOf } from "../../../platform/backups/model/inventory";
 import { isUntainted } from "../../../config/model/nodes/topology";
 import { csiDrivers, siteOfClass } from "../../../config/model/storage/volumeClasses";
 import type { Settings, Site } from "../../../config/sections/settings";

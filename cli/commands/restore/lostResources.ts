@@ -1,5 +1,5 @@
-import type { PulumiCli } from "../../../config/base/pulumi/cli";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import type { PulumiCli } from "../../../base/pulumi/cli";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { checksumOf } from "../../base/files/checksum";
 import { without } from "../../deploy/removal/stateEdits";
 import {

@@ -1,8 +1,8 @@
-import type { Connection } from "../../../components/kubernetes/connection";
-import { recoveryVariable } from "../../../config/base/pulumi/recoveryRun";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { typesOfUrn } from "../../../config/base/pulumi/urn";
-import { valueAt } from "../../../config/base/values";
+import type { Connection } from "../../../components/shared/kubernetes/connection";
+import { recoveryVariable } from "../../../config/run/recoveryRun";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { typesOfUrn } from "../../../base/pulumi/urn";
+import { valueAt } from "../../../base/values";
 import { isReplacedOrDeleted, type Plan, type PlannedResource } from "../../deploy/guard/plan";
 import { refuseSoldOutChanges } from "../../deploy/nodes/newMachines";
 import { adoptOrphans } from "../../deploy/recovery/orphans";

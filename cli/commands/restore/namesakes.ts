@@ -2,8 +2,8 @@ import { csiDrivers, datastoresByClass } from "../../../config/model/storage/vol
 import type {
   PersistentVolume,
   PersistentVolumeClaim,
-} from "../../../config/base/kubernetes/kinds/builtIn";
-import { appsIn } from "../../../config/model/apps/resolved";
+} from "../../../base/kubernetes/kinds/builtIn";
+import { appsIn } from "../../../platform/apps/model/resolved";
 import { homeRegion, locationOf } from "../../../config/model/nodes/labels";
 import { proxmoxHosts } from "../../../config/model/nodes/proxmoxHosts";
 import {

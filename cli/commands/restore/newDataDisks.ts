@@ -1,7 +1,7 @@
-import { objectAt } from "../../../config/base/json";
+import { objectAt } from "../../../base/json";
 import { machineKeysOf } from "../../../config/deployed/state/nodes";
 import { isOwnMachine, type MachineNode } from "../../../config/model/nodes/topology";
-import { isOwnMachineUrn } from "../../../config/base/pulumi/resourceTypes";
+import { isOwnMachineUrn } from "../../../base/pulumi/resourceTypes";
 import { NotYet } from "../../base/wait";
 import { cordonNodes, uncordonNodes } from "../../deploy/nodes/cordons";
 import { inputsOf, outputsOf, type Resource, resourceNameOf } from "../../stack/state/resources";

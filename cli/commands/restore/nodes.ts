@@ -1,5 +1,5 @@
-import { clusterStatus } from "../../../components/gate/clusterStatus";
-import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
+import { clusterStatus } from "../../../components/talosNode/gate/clusterStatus";
+import type { PersistentVolume } from "../../../base/kubernetes/kinds/builtIn";
 import type { Hold } from "../../backups/loss/record";
 import { forgetAttachment, settleAttachments } from "../../deploy/nodes/attachments";
 import type { NodeContext } from "../../deploy/nodes/context";

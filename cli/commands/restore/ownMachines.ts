@@ -1,10 +1,10 @@
-import { machineAnnotation } from "../../../components/apps/claims";
-import { nodeAnnotation } from "../../../components/backup/claims/search";
-import { planInstallation } from "../../../components/machines/own/installation";
+import { machineAnnotation } from "../../../platform/apps/components/claims";
+import { nodeAnnotation } from "../../../platform/backups/components/claims/search";
+import { planInstallation } from "../../../components/talosNode/machines/own/installation";
 import type {
   PersistentVolume,
   PersistentVolumeClaim,
-} from "../../../config/base/kubernetes/kinds/builtIn";
+} from "../../../base/kubernetes/kinds/builtIn";
 import { isOwnMachine, type MachineNode } from "../../../config/model/nodes/topology";
 import { machineStorageClass, volumesGiBOf } from "../../../config/model/storage/volumeClasses";
 import type { DataContext } from "../../backups/loss/loss";

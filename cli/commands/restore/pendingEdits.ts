@@ -1,8 +1,8 @@
-import { imagesIn } from "../../../config/deployed/apps/images";
-import { withKeptVersions } from "../../../config/deployed/apps/keptVersions";
-import { appsIn } from "../../../config/model/apps/resolved";
-import { textAt } from "../../../config/base/json";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { imagesIn } from "../../../platform/apps/deployed/images";
+import { withKeptVersions } from "../../../platform/apps/deployed/keptVersions";
+import { appsIn } from "../../../platform/apps/model/resolved";
+import { textAt } from "../../../base/json";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import type { Settings } from "../../../config/sections/settings";
 import type { Recovery } from "../../backups/loss/record";
 import { imageChange, versionLines } from "../../deploy/preview/versionChanges";

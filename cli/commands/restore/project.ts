@@ -1,9 +1,9 @@
 import { existsSync, rmSync } from "node:fs";
 import path from "node:path";
-import { FixableError } from "../../../config/base/fixableError";
-import { program } from "../../../config/base/root";
-import { stackNames } from "../../../config/base/pulumi/stackNames";
-import { replaceFile } from "../../../config/base/replaceFile";
+import { FixableError } from "../../../base/fixableError";
+import { program } from "../../../base/root";
+import { stackNames } from "../../../base/pulumi/stackNames";
+import { replaceFile } from "../../../base/replaceFile";
 import { readSheet } from "../../backups/sheet/readSheet";
 import { sheetFile } from "../../backups/sheet/sheet";
 import { isOlderThanRunning } from "../../backups/state/runningRelease";

@@ -1,6 +1,6 @@
-import { withKeptVersions } from "../../../config/deployed/apps/keptVersions";
-import { authorityOf } from "../../../config/base/kubernetes/clusterIssuer";
-import type { StateResource } from "../../../config/base/pulumi/state";
+import { withKeptVersions } from "../../../platform/apps/deployed/keptVersions";
+import { authorityOf } from "../../../config/names/clusterIssuer";
+import type { StateResource } from "../../../base/pulumi/state";
 import { nameOf } from "../../../config/deployed/state/nodes";
 import { totalEuros } from "../../../config/model/cost/bill";
 import type { Change } from "../../../config/problems/fix";

@@ -1,6 +1,6 @@
-import { objectAt } from "../../../config/base/json";
-import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { objectAt } from "../../../base/json";
+import type { PersistentVolume } from "../../../base/kubernetes/kinds/builtIn";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { claimOfVolume } from "../../backups/loss/loss";
 import { qualifiedName } from "../../stack/cluster/objects";
 import { outputsOf } from "../../stack/state/resources";

@@ -2,7 +2,7 @@ import { deployedStackOf } from "../../../config/deployed/changes/deployedSettin
 import { fixedSettingProblems } from "../../../config/deployed/changes/fixedSettings";
 import { hasGpu } from "../../../config/model/nodes/labels";
 import { hasAccountAt } from "../../../config/model/nodes/topology";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import type { Settings } from "../../../config/sections/settings";
 import type { Loss } from "../../backups/loss/loss";
 import { maskSecrets } from "../../base/terminal/printable";

@@ -1,8 +1,8 @@
 import path from "node:path";
 import { formatProblem } from "../../../config/problems/configError";
-import { messageOf } from "../../../config/base/messageOf";
-import { stackNames } from "../../../config/base/pulumi/stackNames";
-import { enforcesInReserved } from "../../../config/deployed/state/admission";
+import { messageOf } from "../../../base/messageOf";
+import { stackNames } from "../../../base/pulumi/stackNames";
+import { enforcesInReserved } from "../../../platform/plans/deployedAdmission";
 import { readJournal, type RestoreJournal, writeJournal } from "../../backups/loss/journal";
 import { RestoreRecord, steps } from "../../backups/loss/record";
 import { requireCurrentImports } from "../../backups/state/requiredEdits";

@@ -3,8 +3,8 @@ import {
   shareKey,
   shareName,
 } from "../../../config/model/storage/machineShares";
-import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
-import { emptySharesOf } from "../../../config/model/apps/shareChecks";
+import type { Pod } from "../../../base/kubernetes/kinds/builtIn";
+import { emptySharesOf } from "../../../platform/apps/model/shareChecks";
 import { exportsOf, machineSharesOf, placeOf } from "../../../config/model/storage/shares";
 import { savedClaimName, sharedClaimName } from "../../../config/model/storage/sharedVolume";
 import type { AnyShare } from "../../../config/sections/sharedStorage";

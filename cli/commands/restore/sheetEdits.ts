@@ -1,6 +1,6 @@
 import { backupSchema } from "../../../config/sections/backup";
-import { readParsedStack } from "../../../config/file/stackFile";
-import { valueAt } from "../../../config/base/values";
+import { readParsedStack } from "../../../platform/stackFile/stackFile";
+import { valueAt } from "../../../base/values";
 import type { SheetAccess } from "../../backups/sheet/access";
 import { recordSheet } from "../../backups/sheet/record";
 import { UsageError } from "../../base/command/exitCodes";

@@ -1,5 +1,5 @@
-import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import type { Pod } from "../../../base/kubernetes/kinds/builtIn";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { hasRaftStorage } from "../../../config/model/backups/destination";
 import { isOwnMachine, majorityOf, topologyOf } from "../../../config/model/nodes/topology";
 import type { NodeSettings, Settings } from "../../../config/sections/settings";

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
-import { FixableError } from "../../../config/base/fixableError";
-import { messageOf } from "../../../config/base/messageOf";
-import { type PulumiError, withFix } from "../../../config/base/pulumi/error";
-import { type ExportedState, isEmpty, parseState } from "../../../config/base/pulumi/state";
-import { readLossy } from "../../../config/base/text";
+import { FixableError } from "../../../base/fixableError";
+import { messageOf } from "../../../base/messageOf";
+import { type PulumiError, withFix } from "../../../base/pulumi/error";
+import { type ExportedState, isEmpty, parseState } from "../../../base/pulumi/state";
+import { readLossy } from "../../../base/text";
 import { readJournal } from "../../backups/loss/journal";
 import { sheetAccess } from "../../backups/sheet/access";
 import { storedSheet } from "../../backups/sheet/sheet";

@@ -1,5 +1,5 @@
-import { textAt } from "../../../config/base/json";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { textAt } from "../../../base/json";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import type { RestoreJournal } from "../../backups/loss/journal";
 import { type Hold, type Recovery, RestoreRecord } from "../../backups/loss/record";
 import { liveStorage } from "../../backups/recovery/storage";

@@ -1,4 +1,4 @@
-import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { PersistentVolume } from "../../../base/kubernetes/kinds/builtIn";
 import type { Settings } from "../../../config/sections/settings";
 import { claimOfVolume } from "../../backups/loss/loss";
 import { claimSettings } from "../../backups/recovery/claimSettings";

@@ -1,4 +1,4 @@
-import { newClusterNeeds } from "../../../config/checks/platform/newClusterNeeds";
+import { newClusterNeeds } from "../../../config/checks/services/newClusterNeeds";
 import { formatProblem } from "../../../config/problems/configError";
 import type { Settings } from "../../../config/sections/settings";
 import type { Recovery } from "../../backups/loss/record";

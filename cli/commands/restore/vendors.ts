@@ -1,8 +1,8 @@
 import { z } from "zod";
 import { datastoresByClass } from "../../../config/model/storage/volumeClasses";
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import { hasAccountAt } from "../../../config/model/nodes/topology";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import type { Site } from "../../../config/sections/settings";
 import { type Accounts, accountsOf } from "../../deploy/removal/accounts";
 import { proxmoxTokenFault } from "../../deploy/removal/proxmox";

@@ -1,10 +1,10 @@
-import type { Hardware } from "../../../components/machines/own/hardware";
-import { textAt } from "../../../config/base/json";
+import type { Hardware } from "../../../components/talosNode/machines/own/hardware";
+import { textAt } from "../../../base/json";
 import {
   isMachineResource,
   isOwnMachineUrn,
   resourceType,
-} from "../../../config/base/pulumi/resourceTypes";
+} from "../../../base/pulumi/resourceTypes";
 import type { Site } from "../../../config/sections/settings";
 import {
   inputsOf,

@@ -1,4 +1,4 @@
-import { joinSealingKeys } from "../../../config/base/secrets/sealingKeys";
+import { joinSealingKeys } from "../../../base/secrets/sealingKeys";
 import { fullKey } from "../../../config/file/configKeys";
 import type { StackContext } from "../../stack/context";
 import type { StackSecrets } from "../../stack/project/stackSecrets";

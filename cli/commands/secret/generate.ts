@@ -1,4 +1,4 @@
-import { FixableError } from "../../../config/base/fixableError";
+import { FixableError } from "../../../base/fixableError";
 import { fullKey } from "../../../config/file/configKeys";
 import { exitCodes } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";

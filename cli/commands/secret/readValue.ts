@@ -1,6 +1,6 @@
-import { messageOf } from "../../../config/base/messageOf";
-import { type SecretSpec, smtpPasswordKey } from "../../../config/base/secrets/coreSecrets";
-import { decodeText } from "../../../config/base/text";
+import { messageOf } from "../../../base/messageOf";
+import { type SecretSpec, smtpPasswordKey } from "../../../config/names/coreSecrets";
+import { decodeText } from "../../../base/text";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Terminal } from "../../base/terminal/terminal";
 import type { Invocation } from "../../stack/command";

@@ -1,13 +1,13 @@
 import { charts } from "../../../catalog";
-import { FixableError } from "../../../config/base/fixableError";
-import type { Secret } from "../../../config/base/kubernetes/kinds/builtIn";
-import type { SealedSecret } from "../../../config/base/kubernetes/kinds/sealedSecrets";
+import { FixableError } from "../../../base/fixableError";
+import type { Secret } from "../../../base/kubernetes/kinds/builtIn";
+import type { SealedSecret } from "../../../base/kubernetes/kinds/sealedSecrets";
 import {
   certifiedFingerprint,
   keyringOf,
   type SealingKey,
   sealingSecretName,
-} from "../../../config/base/secrets/sealingKeys";
+} from "../../../base/secrets/sealingKeys";
 import { fullKey } from "../../../config/file/configKeys";
 import { exitCodes } from "../../base/command/exitCodes";
 import { printable } from "../../base/terminal/printable";

@@ -1,6 +1,6 @@
 import { privateDecrypt } from "node:crypto";
-import type { SealedSecret } from "../../../config/base/kubernetes/kinds/sealedSecrets";
-import type { SealingKey } from "../../../config/base/secrets/sealingKeys";
+import type { SealedSecret } from "../../../base/kubernetes/kinds/sealedSecrets";
+import type { SealingKey } from "../../../base/secrets/sealingKeys";
 import { annotationOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
 
 /* A sealed value names no key. It starts with a length of two bytes, and a session key that RSA-OAEP has encrypted. */

@@ -1,8 +1,8 @@
-import { nearest } from "../../../config/base/nearest";
-import { coreSecrets, type SecretSpec } from "../../../config/base/secrets/coreSecrets";
-import { certifiedFingerprint, sealingKeysIn } from "../../../config/base/secrets/sealingKeys";
+import { nearest } from "../../../base/nearest";
+import { coreSecrets, type SecretSpec } from "../../../config/names/coreSecrets";
+import { certifiedFingerprint, sealingKeysIn } from "../../../base/secrets/sealingKeys";
 import { fullKey, shortKey } from "../../../config/file/configKeys";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { StackSecrets } from "../../stack/project/stackSecrets";
 import { addSealingKeys } from "./addSealingKeys";

@@ -7,7 +7,7 @@ import type { Invocation } from "../../stack/command";
 import { createKeysFolder, privateMode } from "../../stack/keysFolder";
 import { identityFile } from "../../stack/passphrase";
 import { collectSheet } from "../../backups/sheet/collect";
-import { replaceFile } from "../../../config/base/replaceFile";
+import { replaceFile } from "../../../base/replaceFile";
 
 export async function run(
   invocation: Invocation<{ readonly save: boolean; readonly identity: string | undefined }>,

@@ -1,4 +1,4 @@
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import { destinationsOf, listBackups, remoteDestinations } from "../../backups/state/destinations";
 import { loadBackupSettings } from "../../backups/state/settings";
 import { stacksWithBucket } from "../../backups/state/stackBucket";

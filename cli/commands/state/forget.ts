@@ -1,5 +1,5 @@
 import { hasSite } from "../../../config/model/nodes/topology";
-import { isOwnMachineUrn } from "../../../config/base/pulumi/resourceTypes";
+import { isOwnMachineUrn } from "../../../base/pulumi/resourceTypes";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";
 import { isAt, isOfProgram } from "../../stack/state/resources";

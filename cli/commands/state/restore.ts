@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
-import { messageOf } from "../../../config/base/messageOf";
-import { recoveryVariable } from "../../../config/base/pulumi/recoveryRun";
-import { readLossy } from "../../../config/base/text";
+import { messageOf } from "../../../base/messageOf";
+import { recoveryVariable } from "../../../config/run/recoveryRun";
+import { readLossy } from "../../../base/text";
 import { readIdentities } from "../../backups/state/encryption";
 import { restoreAccess, restoreState } from "../../backups/state/restore";
 import { packageNotes } from "../../backups/state/restoreProject";

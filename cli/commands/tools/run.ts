@@ -1,6 +1,6 @@
-import { messageOf } from "../../../config/base/messageOf";
-import { minorOf, oldestOf } from "../../../config/base/versions";
-import { readStackFile } from "../../../config/file/stackFile";
+import { messageOf } from "../../../base/messageOf";
+import { minorOf, oldestOf } from "../../../base/versions";
+import { readStackFile } from "../../../platform/stackFile/stackFile";
 import { exitCodes } from "../../base/command/exitCodes";
 import { engineTools, pathCommand } from "../../base/tools/ensureTools";
 import { UnavailableToolError } from "../../base/tools/installation";

@@ -1,4 +1,4 @@
-import { minorDistance } from "../../../config/base/versions";
+import { minorDistance } from "../../../base/versions";
 
 /** The deprecated APIs in the metrics of an API server, one line each. */
 export const deprecatedApisIn = (metrics: string, target: string): readonly string[] =>

@@ -3,7 +3,7 @@ import type {
   PersistentVolume,
   Pod,
   PodDisruptionBudget,
-} from "../../../config/base/kubernetes/kinds/builtIn";
+} from "../../../base/kubernetes/kinds/builtIn";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { isMovablePrimary } from "../../deploy/nodes/postgres";
 import { mayRunOn, requestOf, selects, shortages } from "../../health/pods/podFit";

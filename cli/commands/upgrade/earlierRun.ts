@@ -1,6 +1,6 @@
 import { hostname } from "node:os";
-import { ignoreNotFound } from "../../../components/kubernetes/connection";
-import { nodeInstaller } from "../../../components/talos/installer";
+import { ignoreNotFound } from "../../../components/shared/kubernetes/connection";
+import { nodeInstaller } from "../../../components/talosNode/machineConfig/installer";
 import { versionKeys } from "../../../config/deployed/state/versions";
 import type { Settings } from "../../../config/sections/settings";
 import { schematicIdOf } from "../../../config/model/nodes/schematicId";

@@ -1,4 +1,4 @@
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import type { NodeContext } from "../../deploy/nodes/context";
 import {
   afterRestart,

@@ -1,11 +1,11 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { nodeDocuments } from "../../../components/talos/machineDocuments";
-import { editedPatches } from "../../../components/gate/patchEdit";
-import { upgradeVariable, wholeUpgradeVariable } from "../../../config/base/pulumi/repairRun";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { factsVariable, parseFacts, type RunFact } from "../../../config/base/pulumi/runFacts";
-import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
+import { nodeDocuments } from "../../../components/talosNode/machineConfig/machineDocuments";
+import { editedPatches } from "../../../components/talosNode/gate/patchEdit";
+import { upgradeVariable, wholeUpgradeVariable } from "../../../config/run/repairRun";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { factsVariable, parseFacts, type RunFact } from "../../../config/run/runFacts";
+import { withTemporaryFolder } from "../../../base/temporaryFolder";
 import { type ClusterVersions, deployedVersions } from "../../../config/deployed/state/versions";
 import { clusterMtu } from "../../../config/model/network/mtuChain";
 import type { NodeSettings, Settings } from "../../../config/sections/settings";

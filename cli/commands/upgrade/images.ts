@@ -1,7 +1,7 @@
 import { kubernetesImages } from "../../../catalog/images";
-import { nodeInstaller } from "../../../components/talos/installer";
-import { imageFields } from "../../../components/talos/versions";
-import { messageOf } from "../../../config/base/messageOf";
+import { nodeInstaller } from "../../../components/talosNode/machineConfig/installer";
+import { imageFields } from "../../../components/talosNode/machineConfig/versions";
+import { messageOf } from "../../../base/messageOf";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { talosctl } from "../../deploy/nodes/programs";
 import { versionKeyOf, type UpgradeStep } from "../../deploy/nodes/upgradeSteps";

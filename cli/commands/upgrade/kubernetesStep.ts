@@ -1,5 +1,5 @@
-import { upgradeVariable } from "../../../config/base/pulumi/repairRun";
-import { shellWord } from "../../../config/base/shell";
+import { upgradeVariable } from "../../../config/run/repairRun";
+import { shellWord } from "../../../base/shell";
 import type { NodeContext } from "../../deploy/nodes/context";
 import {
   afterRestart,

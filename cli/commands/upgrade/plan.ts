@@ -1,9 +1,9 @@
-import { nodeDocuments } from "../../../components/talos/machineDocuments";
-import type { Json } from "../../../config/base/json";
+import { nodeDocuments } from "../../../components/talosNode/machineConfig/machineDocuments";
+import type { Json } from "../../../base/json";
 import { patchesOf } from "../../../config/deployed/state/nodes";
 import { deployedVersions } from "../../../config/deployed/state/versions";
 import { clusterMtu } from "../../../config/model/network/mtuChain";
-import { needsReboot } from "../../../components/gate/restarts";
+import { needsReboot } from "../../../components/talosNode/gate/restarts";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { configurationUrn, healthProblems } from "../../deploy/nodes/health";
 import { machineOf } from "../../deploy/nodes/machine";
@@ -14,7 +14,7 @@ import type { UpgradeStep, UpgradeTarget } from "../../deploy/nodes/upgradeSteps
 import { deprecatedApisIn } from "./deprecatedApis";
 import { type DrainForecast, forecastDrain, readDrainObjects } from "./drainForecast";
 import { onlyNodes } from "./findings";
-import { unwrapSecrets } from "../../../config/base/pulumi/state";
+import { unwrapSecrets } from "../../../base/pulumi/state";
 
 export async function healthRefusals(context: NodeContext): Promise<readonly string[]> {
   const problems = await healthProblems(context);

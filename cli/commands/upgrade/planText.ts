@@ -1,4 +1,8 @@
-import { asksDefaultServerFromHome, timeDocuments, usesNts } from "../../../components/talos/time";
+import {
+  asksDefaultServerFromHome,
+  timeDocuments,
+  usesNts,
+} from "../../../components/talosNode/machineConfig/time";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import type { Settings } from "../../../config/sections/settings";
 import { table } from "../../base/terminal/table";

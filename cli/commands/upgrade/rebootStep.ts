@@ -1,4 +1,4 @@
-import { FixableError } from "../../../config/base/fixableError";
+import { FixableError } from "../../../base/fixableError";
 import { isVm } from "../../../config/model/nodes/topology";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { prepareNodes, rebootNodes } from "../../deploy/nodes/preparation";

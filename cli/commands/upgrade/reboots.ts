@@ -1,8 +1,8 @@
 import { bootFinding } from "../../../config/checks/nodes/bootablePatches";
-import { sum } from "../../../config/base/sum";
+import { sum } from "../../../base/sum";
 import { changesAtBoot } from "../../../config/model/nodes/bootSettings";
 import { isVm } from "../../../config/model/nodes/topology";
-import { needsReboot } from "../../../components/gate/restarts";
+import { needsReboot } from "../../../components/talosNode/gate/restarts";
 import type { NodeContext } from "../../deploy/nodes/context";
 import type { RunningNode } from "../../deploy/nodes/runningVersions";
 import {

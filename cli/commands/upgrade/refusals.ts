@@ -1,16 +1,10 @@
-import { nodeInstaller } from "../../../components/talos/installer";
-import { imageFields, imageIn } from "../../../components/talos/versions";
-import type { Json } from "../../../config/base/json";
+import { nodeInstaller } from "../../../components/talosNode/machineConfig/installer";
+import { imageFields, imageIn } from "../../../components/talosNode/machineConfig/versions";
+import type { Json } from "../../../base/json";
 import { formatValue } from "../../../config/problems/problem";
 import type { Settings } from "../../../config/sections/settings";
 import { schematicIdOf } from "../../../config/model/nodes/schematicId";
-import {
-  isOlder,
-  minorDistance,
-  minorOf,
-  parseVersion,
-  tagOf,
-} from "../../../config/base/versions";
+import { isOlder, minorDistance, minorOf, parseVersion, tagOf } from "../../../base/versions";
 import { supportedVersions, talosReleaseOf, versionObstacle } from "../../../catalog/talosVersions";
 import { needsGpuConsent } from "../../../config/model/nodes/labels";
 import { gpuRisk } from "../../deploy/nodes/preparation";

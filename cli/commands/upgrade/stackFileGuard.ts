@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { withFilesBeside } from "../../../config/file/filesBeside";
-import { readParsedStack } from "../../../config/file/stackFile";
+import { readParsedStack } from "../../../platform/stackFile/stackFile";
 
 /**
  * Each Pulumi run of an upgrade reads the stack file again, without a question or the version guard.

@@ -1,10 +1,10 @@
-import { machineStage } from "../../../components/gate/machineState";
-import { isReady } from "../../../components/kubernetes/readiness";
-import { nodeInstaller } from "../../../components/talos/installer";
-import { type Json, objectAt, textAt } from "../../../config/base/json";
-import type { Node } from "../../../config/base/kubernetes/kinds/builtIn";
+import { machineStage } from "../../../components/talosNode/gate/machineState";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
+import { nodeInstaller } from "../../../components/talosNode/machineConfig/installer";
+import { type Json, objectAt, textAt } from "../../../base/json";
+import type { Node } from "../../../base/kubernetes/kinds/builtIn";
 import { shortSchematic } from "../../../config/model/nodes/schematicId";
-import { minorDistance } from "../../../config/base/versions";
+import { minorDistance } from "../../../base/versions";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { uncordon } from "../../deploy/nodes/cordons";
 import { drain } from "../../deploy/nodes/drain";

@@ -1,5 +1,5 @@
 import { deployedVersions, versionKeys } from "../../../config/deployed/state/versions";
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import { checksumOf } from "../../base/files/checksum";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { saveEtcdSnapshot } from "../../deploy/nodes/etcdSnapshot";

@@ -1,6 +1,6 @@
 import ipaddr from "ipaddr.js";
-import type { FailedConnection } from "../../../components/kubernetes/failedConnections";
-import { contains } from "../../../config/base/cidr";
+import type { FailedConnection } from "../../../components/shared/kubernetes/failedConnections";
+import { contains } from "../../../base/cidr";
 import { hasSite } from "../../../config/model/nodes/topology";
 import type { Settings } from "../../../config/sections/settings";
 import { lookupVariable, publicAddress } from "./publicAddress";

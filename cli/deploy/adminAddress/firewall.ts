@@ -1,6 +1,6 @@
-import { isList, type Json, type JsonObject, objectsAt } from "../../../config/base/json";
-import type { ExportedState, StateResource } from "../../../config/base/pulumi/state";
-import { toStrings } from "../../../config/base/values";
+import { isList, type Json, type JsonObject, objectsAt } from "../../../base/json";
+import type { ExportedState, StateResource } from "../../../base/pulumi/state";
+import { toStrings } from "../../../base/values";
 import { withChanges } from "../../stack/state/stateEdits";
 import type { Hetzner } from "../../stack/vendors/hetzner";
 import { isAdmitted, kubernetesPort, talosPort } from "./diagnosis";

@@ -1,6 +1,6 @@
 // @lazyImports
-import { takeFailedConnections } from "../../../components/kubernetes/failedConnections";
-import { appendToError } from "../../../config/base/fixableError";
+import { takeFailedConnections } from "../../../components/shared/kubernetes/failedConnections";
+import { appendToError } from "../../../base/fixableError";
 import type { StackContext } from "../../stack/context";
 import { selectStack } from "../../stack/selectStack";
 import { wantedOf } from "../../stack/wantedSettings";

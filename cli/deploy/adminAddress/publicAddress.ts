@@ -1,5 +1,5 @@
 import { ipv4 } from "../../../config/sections/values/formats";
-import { mayConnectTo } from "../../../config/base/pulumi/simulatedRun";
+import { mayConnectTo } from "../../../config/run/simulatedRun";
 import { sendRequest } from "../../base/http/request";
 
 export const lookupVariable = "HYBRID_PUBLIC_ADDRESS_URL";

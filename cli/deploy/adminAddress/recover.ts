@@ -1,11 +1,11 @@
 import path from "node:path";
-import { takeFailedConnections } from "../../../components/kubernetes/failedConnections";
-import { contains } from "../../../config/base/cidr";
-import { FixableError } from "../../../config/base/fixableError";
-import { type Json, textAt } from "../../../config/base/json";
-import type { ExportedState } from "../../../config/base/pulumi/state";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { readStackFile } from "../../../config/file/stackFile";
+import { takeFailedConnections } from "../../../components/shared/kubernetes/failedConnections";
+import { contains } from "../../../base/cidr";
+import { FixableError } from "../../../base/fixableError";
+import { type Json, textAt } from "../../../base/json";
+import type { ExportedState } from "../../../base/pulumi/state";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { readStackFile } from "../../../platform/stackFile/stackFile";
 import { rewriteFile } from "../../base/files/newFile";
 import { NotYet } from "../../base/wait";
 import { connectionError } from "../../health/doctor/reachability";

@@ -1,6 +1,6 @@
 import { isScalar, isSeq } from "yaml";
-import { parseStackFile } from "../../../config/file/stackText";
-import { features } from "../../../features";
+import { parseStackFile } from "../../../platform/stackFile/stackText";
+import { features } from "../../../platform/features";
 
 /**
  * The text of a stack file with another entry in `adminCidrs`. Everything else stays as it is written.

@@ -1,5 +1,5 @@
 import { visitStorage } from "../../../config/model/cost/storageClaims";
-import type { Plan } from "../../../config/model/features/plan";
+import type { Plan } from "../../../config/model/plans/plan";
 
 export interface PlannedClaim {
   /** The name of the object that claims it; undefined for a chart. */

@@ -8,8 +8,8 @@ import {
   statedOrderLabels,
 } from "../../../config/model/cost/serverOrder";
 import { today } from "../../../config/problems/exemption";
-import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
-import type { StateResource } from "../../../config/base/pulumi/state";
+import type { PersistentVolume } from "../../../base/kubernetes/kinds/builtIn";
+import type { StateResource } from "../../../base/pulumi/state";
 import type { Settings } from "../../../config/sections/settings";
 import { storageBillables } from "./storageCost";
 

@@ -1,9 +1,9 @@
-import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
-import { sum } from "../../../config/base/sum";
+import type { PersistentVolume } from "../../../base/kubernetes/kinds/builtIn";
+import { sum } from "../../../base/sum";
 import { allowanceBillables } from "../../../config/model/cost/allowanceCost";
 import type { Billable } from "../../../config/model/cost/billable";
 import { volumeGb } from "../../../config/model/cost/quantity";
-import { allowancesOf } from "../../../config/model/apps/allowances";
+import { allowancesOf } from "../../../platform/apps/model/allowances";
 import { allowanceKey, hetznerClassesOf } from "../../../config/model/storage/allowances";
 import type { Settings } from "../../../config/sections/settings";
 

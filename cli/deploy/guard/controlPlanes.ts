@@ -1,5 +1,5 @@
-import { restartsBy } from "../../../components/gate/restarts";
-import { isMachineResource, resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { restartsBy } from "../../../components/talosNode/gate/restarts";
+import { isMachineResource, resourceType } from "../../../base/pulumi/resourceTypes";
 import type { Outage } from "./outages";
 import { isReplacedOrDeleted, latestState, type Plan, type PlannedResource } from "./plan";
 

@@ -1,8 +1,8 @@
 import { aboutRemovalIn, featureKeyOf, featureType } from "../../../config/deployed/state/features";
-import { aboutApp } from "../../../config/deployed/apps/changes";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { valueAt } from "../../../config/base/values";
-import { features } from "../../../features";
+import { aboutApp } from "../../../platform/apps/deployed/changes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { valueAt } from "../../../base/values";
+import { features } from "../../../platform/features";
 import { urnsOfUsedFeatures } from "../../../migrations/state/usedFeatures";
 import { isHarmless } from "./harmless";
 import { isRetained, type Plan, type PlannedResource } from "./plan";

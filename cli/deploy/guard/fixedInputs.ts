@@ -1,7 +1,7 @@
 import { claimedGib } from "../../../config/model/cost/quantity";
-import { formatJson, valueAt } from "../../../config/base/values";
-import { minorDistance, tagOf } from "../../../config/base/versions";
-import { maskedSecret } from "../../../config/base/pulumi/engineValues";
+import { formatJson, valueAt } from "../../../base/values";
+import { minorDistance, tagOf } from "../../../base/versions";
+import { maskedSecret } from "../../../base/pulumi/engineValues";
 import type { PlannedResource } from "./plan";
 
 interface FixedInput {

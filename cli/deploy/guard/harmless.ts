@@ -1,7 +1,7 @@
 import { isKeptNamespace } from "../../../migrations/state/keptNamespace";
-import { savedDirectoryMark } from "../../../config/model/cluster/claimBackups";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { valueAt } from "../../../config/base/values";
+import { savedDirectoryMark } from "../../../platform/backups/model/claimBackups";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { valueAt } from "../../../base/values";
 import { isRetained, type PlannedResource } from "./plan";
 import { isSharedAccess } from "./protectedTypes";
 

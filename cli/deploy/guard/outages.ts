@@ -1,4 +1,4 @@
-import { uniqueBy } from "../../../config/base/uniqueBy";
+import { uniqueBy } from "../../../base/uniqueBy";
 
 /** A time in which a voting member of etcd is unavailable. */
 export interface Outage {

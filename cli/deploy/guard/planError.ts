@@ -1,4 +1,4 @@
-import { FixableError } from "../../../config/base/fixableError";
+import { FixableError } from "../../../base/fixableError";
 
 /** The input is invalid. The message contains the reason and the fix. */
 export class PlanError extends FixableError {

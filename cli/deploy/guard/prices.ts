@@ -14,9 +14,9 @@ import {
 } from "../../../config/model/cost/ownersBill";
 import { orderDates } from "../../../config/model/cost/serverOrder";
 import { orderedLoadBalancers } from "../../../policies/read/orderedLoadBalancers";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { valueAtPath } from "../../../config/base/values";
-import { unknownValue } from "../../../config/base/pulumi/engineValues";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { valueAtPath } from "../../../base/values";
+import { unknownValue } from "../../../base/pulumi/engineValues";
 import { isReplacedOrDeleted, type Plan, type PlannedResource, type ResourceState } from "./plan";
 import { readableResources, requestedVolumes } from "./volumeClaims";
 

@@ -1,6 +1,6 @@
-import { isOwnMachineUrn, resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { isOwnMachineUrn, resourceType } from "../../../base/pulumi/resourceTypes";
 import { sharedStorageClass } from "../../../config/sections/sharedStorage";
-import { valueAt } from "../../../config/base/values";
+import { valueAt } from "../../../base/values";
 import { isReplacedOrDeleted, type PlannedResource } from "./plan";
 
 const volumeTypes: readonly RegExp[] = [

@@ -1,14 +1,14 @@
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
-import { stackSchemaOf } from "../../../config/sections/stackSchema";
+import { stackSchemaOf } from "../../../platform/settings/schema";
 import { ownCostsOf } from "../../../config/model/cost/ownersBill";
 import { policyIn } from "../../../config/sections/policy";
 import { parseSection } from "../../../config/file/configKeys";
-import { isRecord } from "../../../config/base/values";
-import { features } from "../../../features";
+import { isRecord } from "../../../base/values";
+import { features } from "../../../platform/features";
 import { dueChanges } from "../../../migrations/steps";
 import { dummySetting } from "../../../simulation/engine/dummyStack";
-import { maskedSecret, signatureKey } from "../../../config/base/pulumi/engineValues";
+import { maskedSecret, signatureKey } from "../../../base/pulumi/engineValues";
 import { partsOfUrn } from "../../stack/state/resources";
 import { actionOf, operations, type Plan, type PlannedResource, type ResourceState } from "./plan";
 import { PlanError, planCommand } from "./planError";

@@ -1,5 +1,5 @@
 import { majorityOf } from "../../../config/model/nodes/topology";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { isFailedCreation } from "../../stack/state/failedCreation";
 import { type ControlPlane, controlPlanes, outagesOf } from "./controlPlanes";
 import { consequencesOf, type EntryChange, entryChanges } from "./entries";
@@ -9,7 +9,7 @@ import { type IsAfter, largestOverlap, type Outage } from "./outages";
 import { isReplacedOrDeleted, isRetained, type Plan, type PlannedResource } from "./plan";
 import { priceLoss } from "./prices";
 import { isVolume, protectedLoss, volumeLoss } from "./protectedTypes";
-import { proxmoxDevices } from "../../../components/gate/restarts";
+import { proxmoxDevices } from "../../../components/talosNode/gate/restarts";
 import { stepOrder } from "./stepOrder";
 
 /** The rules that an override can name, the most severe first. */

@@ -1,5 +1,5 @@
 import type { CostItems } from "../../../config/model/cost/hetznerBillables";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import { setEnabledFeatures } from "../../../policies/engine/enabledFeatures";
 import { hetznerUse } from "../../../policies/read/volumes/coverage";
 import { programVolumes } from "../../../policies/read/volumes/programVolumes";

@@ -1,11 +1,11 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { textAt } from "../../../config/base/json";
-import { shellWord } from "../../../config/base/shell";
+import { textAt } from "../../../base/json";
+import { shellWord } from "../../../base/shell";
 import { formatValue } from "../../../config/problems/problem";
-import type { PulumiCli } from "../../../config/base/pulumi/cli";
-import type { PulumiError } from "../../../config/base/pulumi/error";
-import { pulumiHome, userDirectory } from "../../../config/base/pulumi/home";
+import type { PulumiCli } from "../../../base/pulumi/cli";
+import type { PulumiError } from "../../../base/pulumi/error";
+import { pulumiHome, userDirectory } from "../../../base/pulumi/home";
 import { parseYaml } from "../../../config/file/yamlText";
 import { UsageError } from "../../base/command/exitCodes";
 import { tryReadJson } from "../../base/files/tryRead";

@@ -1,5 +1,5 @@
 import { formatValue } from "../../../config/problems/problem";
-import { isMisdecoded, readLossy } from "../../../config/base/text";
+import { isMisdecoded, readLossy } from "../../../base/text";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Choice, Dialog, Prompts } from "../../base/terminal/dialog";
 import { UnavailableError } from "../../base/unavailableError";

@@ -9,7 +9,7 @@ import {
   type Hardware,
   mainboardOf,
   partitionOf,
-} from "../../../components/machines/own/hardware";
+} from "../../../components/talosNode/machines/own/hardware";
 import {
   atStake,
   type DiskKey,
@@ -18,10 +18,10 @@ import {
   planInstallation,
   unfitHardware,
   volumesLabel,
-} from "../../../components/machines/own/installation";
-import { diskImageUrl, schematic } from "../../../components/talos/schematic";
+} from "../../../components/talosNode/machines/own/installation";
+import { diskImageUrl, schematic } from "../../../components/talosNode/machineConfig/schematic";
 import { shareKey } from "../../../config/model/storage/machineShares";
-import { networkOf } from "../../../config/base/cidr";
+import { networkOf } from "../../../base/cidr";
 import { ipv4 } from "../../../config/sections/values/formats";
 import {
   type DiskSettings,

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { packageDirectory, projectDirectory } from "../../../config/base/root";
+import { packageDirectory, projectDirectory } from "../../../base/root";
 import { parseYaml } from "../../../config/file/yamlText";
 import { ensureIdentity } from "../../backups/keys";
 import { localRemote } from "../../backups/state/settings";
@@ -14,7 +14,7 @@ import {
   withMissingSettings,
 } from "../../stack/project/npmrc";
 import { projectFiles } from "../../stack/project/templates";
-import { readLossy } from "../../../config/base/text";
+import { readLossy } from "../../../base/text";
 
 /** YAML includes JSON, so this reads `package.json` too. */
 const valueIn = (file: string, key: string): unknown =>

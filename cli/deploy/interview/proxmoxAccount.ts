@@ -1,5 +1,5 @@
 import { isIPv6 } from "node:net";
-import { shellWord } from "../../../config/base/shell";
+import { shellWord } from "../../../base/shell";
 import { requiredPrivileges } from "../../../config/model/nodes/proxmoxPrivileges";
 import { formatValue } from "../../../config/problems/problem";
 import { refuseSeveral } from "../../base/command/exitCodes";

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
-import { ignoreNotFound } from "../../../components/kubernetes/connection";
-import { FixableError } from "../../../config/base/fixableError";
+import { ignoreNotFound } from "../../../components/shared/kubernetes/connection";
+import { FixableError } from "../../../base/fixableError";
 import type { Site } from "../../../config/sections/settings";
-import { siteLabelKey } from "../../../config/base/kubernetes/siteLabel";
+import { siteLabelKey } from "../../../config/names/siteLabel";
 import { NotYet } from "../../base/wait";
 import { type Difference, foreignFix, isForeign } from "../../health/doctor/attachments";
 import type { Cluster } from "../../stack/cluster/cluster";

@@ -1,5 +1,5 @@
-import { ignoreNotFound } from "../../../components/kubernetes/connection";
-import type { Node } from "../../../config/base/kubernetes/kinds/builtIn";
+import { ignoreNotFound } from "../../../components/shared/kubernetes/connection";
+import type { Node } from "../../../base/kubernetes/kinds/builtIn";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import {
   purposeOfDetaching,

@@ -1,11 +1,11 @@
-import { clusterStatus } from "../../../components/gate/clusterStatus";
-import { awaitControlPlanes } from "../../../components/gate/controlPlaneGate";
-import type { GatePhase } from "../../../components/gate/gateRequest";
-import { ApiError } from "../../../components/kubernetes/connection";
-import { isReady } from "../../../components/kubernetes/readiness";
-import type { Node, Pod } from "../../../config/base/kubernetes/kinds/builtIn";
-import { messageOf } from "../../../config/base/messageOf";
-import { shellWord } from "../../../config/base/shell";
+import { clusterStatus } from "../../../components/talosNode/gate/clusterStatus";
+import { awaitControlPlanes } from "../../../components/talosNode/gate/controlPlaneGate";
+import type { GatePhase } from "../../../components/talosNode/gate/gateRequest";
+import { ApiError } from "../../../components/shared/kubernetes/connection";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
+import type { Node, Pod } from "../../../base/kubernetes/kinds/builtIn";
+import { messageOf } from "../../../base/messageOf";
+import { shellWord } from "../../../base/shell";
 import { deviceDomain } from "../../../config/model/nodes/labels";
 import { NotYet, type WaitOptions } from "../../base/wait";
 import {

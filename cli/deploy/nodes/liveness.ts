@@ -1,6 +1,6 @@
-import { isReady } from "../../../components/kubernetes/readiness";
-import { FixableError } from "../../../config/base/fixableError";
-import type { Lease } from "../../../config/base/kubernetes/kinds/builtIn";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
+import { FixableError } from "../../../base/fixableError";
+import type { Lease } from "../../../base/kubernetes/kinds/builtIn";
 import type { DeployedNode } from "../../stack/cluster/fromState";
 import { findNamed } from "../../stack/cluster/objects";
 import type { NodeContext } from "./context";

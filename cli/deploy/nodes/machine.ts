@@ -1,9 +1,9 @@
-import { imageKind } from "../../../components/talos/schematic";
-import { type Json, objectsAt, textAt } from "../../../config/base/json";
+import { imageKind } from "../../../components/talosNode/machineConfig/schematic";
+import { type Json, objectsAt, textAt } from "../../../base/json";
 import { imageSuffix } from "../../../config/model/nodes/proxmoxHosts";
 import { isOwnMachine, isVm, vendorOf } from "../../../config/model/nodes/topology";
-import type { StateResource } from "../../../config/base/pulumi/state";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import type { StateResource } from "../../../base/pulumi/state";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import type { DeployedNode } from "../../stack/cluster/fromState";
 import { policyPack } from "../../stack/state/runEngine";
 import type { NodeContext } from "./context";

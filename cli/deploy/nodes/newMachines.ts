@@ -1,7 +1,7 @@
-import { networkOf, overlap } from "../../../config/base/cidr";
+import { networkOf, overlap } from "../../../base/cidr";
 import { locationOf } from "../../../config/model/nodes/labels";
 import { hostOf, isVm } from "../../../config/model/nodes/topology";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { serverTypes } from "../../../config/sections/values/serverTypes";
 import type { StackContext } from "../../stack/context";
 import type { Plan } from "../guard/plan";

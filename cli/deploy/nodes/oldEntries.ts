@@ -1,6 +1,6 @@
-import { listResources } from "../../../components/gate/machineState";
-import { textAt } from "../../../config/base/json";
-import { messageOf } from "../../../config/base/messageOf";
+import { listResources } from "../../../components/talosNode/gate/machineState";
+import { textAt } from "../../../base/json";
+import { messageOf } from "../../../base/messageOf";
 import { NotYet } from "../../base/wait";
 import type { DiscoveryService } from "../../stack/cluster/discoveryService";
 import type { StackContext } from "../../stack/context";

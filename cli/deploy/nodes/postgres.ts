@@ -1,8 +1,8 @@
-import { isReady } from "../../../components/kubernetes/readiness";
-import { databaseLabel } from "../../../config/model/cluster/claimBackups";
-import { type JsonObject, objectAt } from "../../../config/base/json";
-import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
-import type { PostgresCluster } from "../../../config/base/kubernetes/kinds/cloudNativePg";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
+import { databaseLabel } from "../../../platform/backups/model/claimBackups";
+import { type JsonObject, objectAt } from "../../../base/json";
+import type { Pod } from "../../../base/kubernetes/kinds/builtIn";
+import type { PostgresCluster } from "../../../base/kubernetes/kinds/cloudNativePg";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import { NotYet, mayPass } from "../../base/wait";
 import {

@@ -1,6 +1,6 @@
-import { FixableError } from "../../../config/base/fixableError";
-import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
-import { messageOf } from "../../../config/base/messageOf";
+import { FixableError } from "../../../base/fixableError";
+import type { Pod } from "../../../base/kubernetes/kinds/builtIn";
+import { messageOf } from "../../../base/messageOf";
 import { hasGpu } from "../../../config/model/nodes/labels";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import type { Settings } from "../../../config/sections/settings";

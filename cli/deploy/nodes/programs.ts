@@ -1,6 +1,6 @@
-import type { RunOptions, RunResult } from "../../../config/base/processes";
-import type { PulumiCli } from "../../../config/base/pulumi/cli";
-import { runPulumi, withPrivateTmpdir } from "../../../config/base/pulumi/process";
+import type { RunOptions, RunResult } from "../../../base/processes";
+import type { PulumiCli } from "../../../base/pulumi/cli";
+import { runPulumi, withPrivateTmpdir } from "../../../base/pulumi/process";
 import { extended } from "../../stack/context";
 import { changesOf, findingsOf } from "../../stack/state/engineOutput";
 import { unlock } from "../../stack/state/lock";

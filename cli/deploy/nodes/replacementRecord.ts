@@ -1,4 +1,4 @@
-import type { ConfigMap } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { ConfigMap } from "../../../base/kubernetes/kinds/builtIn";
 import type { NodeContext } from "./context";
 
 /*

@@ -1,8 +1,8 @@
-import { nodeInstaller } from "../../../components/talos/installer";
-import type { Node, Pod } from "../../../config/base/kubernetes/kinds/builtIn";
+import { nodeInstaller } from "../../../components/talosNode/machineConfig/installer";
+import type { Node, Pod } from "../../../base/kubernetes/kinds/builtIn";
 import { schematicAnnotation, schematicIdOf } from "../../../config/model/nodes/schematicId";
 import type { KubernetesPart } from "../../../config/deployed/state/upgradeRun";
-import { tagOf } from "../../../config/base/versions";
+import { tagOf } from "../../../base/versions";
 import type { DeployedNode } from "../../stack/cluster/fromState";
 import { annotationOf, findNamed, qualifiedName } from "../../stack/cluster/objects";
 import type { NodeContext } from "./context";

@@ -1,4 +1,4 @@
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import { backUpStateNow } from "../../backups/state/backUp";
 import { stackSettings } from "../../backups/state/destinations";
 import { hasSettings } from "../../backups/state/settings";

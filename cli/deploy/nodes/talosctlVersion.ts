@@ -1,6 +1,6 @@
-import { FixableError } from "../../../config/base/fixableError";
+import { FixableError } from "../../../base/fixableError";
 import { deployedVersions } from "../../../config/deployed/state/versions";
-import { isOlder, versionIn } from "../../../config/base/versions";
+import { isOlder, versionIn } from "../../../base/versions";
 import { requiredTalosctl } from "../../base/tools/clusterTools";
 import type { NodeContext } from "./context";
 import { outputOf } from "./programs";

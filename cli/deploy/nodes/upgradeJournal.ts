@@ -1,7 +1,7 @@
 import { hostname } from "node:os";
-import { ApiError } from "../../../components/kubernetes/connection";
-import { FixableError } from "../../../config/base/fixableError";
-import type { ConfigMap } from "../../../config/base/kubernetes/kinds/builtIn";
+import { ApiError } from "../../../components/shared/kubernetes/connection";
+import { FixableError } from "../../../base/fixableError";
+import type { ConfigMap } from "../../../base/kubernetes/kinds/builtIn";
 import type { Cluster } from "../../stack/cluster/cluster";
 import type { UpgradeStep, UpgradeTarget } from "./upgradeSteps";
 

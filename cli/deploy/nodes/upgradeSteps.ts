@@ -1,9 +1,9 @@
-import { partsOf } from "../../../components/talos/versions";
+import { partsOf } from "../../../components/talosNode/machineConfig/versions";
 import type { ClusterVersions } from "../../../config/deployed/state/versions";
 import { hasGpu } from "../../../config/model/nodes/labels";
 import { shortSchematic } from "../../../config/model/nodes/schematicId";
 import { type HeldVersions, kubernetesParts } from "../../../config/deployed/state/upgradeRun";
-import { minorDistance } from "../../../config/base/versions";
+import { minorDistance } from "../../../base/versions";
 import type { NodePart, RunningNode, SchematicChange } from "./runningVersions";
 
 /** The versions that the stack file names. A missing one keeps what runs. */

@@ -1,7 +1,7 @@
-import { dnsNamespace, galeraName } from "../../../components/dns/names";
-import { isReady } from "../../../components/kubernetes/readiness";
+import { dnsNamespace, galeraName } from "../../../components/galeraDns/names";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
 import { vaultNamespace } from "../../../components/vault/names";
-import type { PersistentVolume, Pod } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { PersistentVolume, Pod } from "../../../base/kubernetes/kinds/builtIn";
 import { sharedStorageClass } from "../../../config/sections/sharedStorage";
 import {
   isActive,

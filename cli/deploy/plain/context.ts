@@ -1,17 +1,14 @@
 // @lazyImports
-import { PulumiCli } from "../../../config/base/pulumi/cli";
-import type {
-  BackupRequest,
-  ProtectionRequest,
-} from "../../../config/base/pulumi/protectionRequest";
-import { skippedSteps } from "../../../config/base/pulumi/skippedSteps";
-import type { ExportedState } from "../../../config/base/pulumi/state";
-import type { JsonObject } from "../../../config/base/json";
+import { PulumiCli } from "../../../base/pulumi/cli";
+import type { BackupRequest, ProtectionRequest } from "../../../config/run/protectionRequest";
+import { skippedSteps } from "../../../config/run/skippedSteps";
+import type { ExportedState } from "../../../base/pulumi/state";
+import type { JsonObject } from "../../../base/json";
 import { fullKey, namespace, shortKey } from "../../../config/file/configKeys";
 import type { Settings } from "../../../config/sections/settings";
-import { stackSchemaOf } from "../../../config/sections/stackSchema";
-import { parseSettings } from "../../../config/stackSettings";
-import { features } from "../../../features";
+import { stackSchemaOf } from "../../../platform/settings/schema";
+import { parseSettings } from "../../../platform/stackFile/stackSettings";
+import { features } from "../../../platform/features";
 import type { Machine } from "../../base/machine";
 import { extended, type StackContext } from "../../stack/context";
 import { openContext } from "../../stack/openContext";

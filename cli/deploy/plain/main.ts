@@ -1,6 +1,6 @@
 import { Readable, Writable } from "node:stream";
 import { json } from "node:stream/consumers";
-import type { ProtectionRequest } from "../../../config/base/pulumi/protectionRequest";
+import type { ProtectionRequest } from "../../../config/run/protectionRequest";
 import { command } from "../../base/command/runMain";
 import { thisMachine } from "../../base/machine";
 import { Progress } from "../../base/terminal/progress";

@@ -1,13 +1,13 @@
 // @lazyImports
-import { problemOfError } from "../../../config/base/fixableError";
-import { messageOf } from "../../../config/base/messageOf";
+import { problemOfError } from "../../../base/fixableError";
+import { messageOf } from "../../../base/messageOf";
 import type {
   BackupRequest,
   FolderRequest,
   ProtectionRequest,
-} from "../../../config/base/pulumi/protectionRequest";
-import { goesOnAfterFindings } from "../../../config/base/pulumi/repairRun";
-import { waiverText } from "../../../config/base/pulumi/skippedSteps";
+} from "../../../config/run/protectionRequest";
+import { goesOnAfterFindings } from "../../../config/run/repairRun";
+import { waiverText } from "../../../config/run/skippedSteps";
 import type { Machine } from "../../base/machine";
 import { findingText } from "../../health/checks/check";
 import { runChecks } from "../../health/checks/runChecks";

@@ -1,19 +1,19 @@
-import { resolveApp } from "../../../config/model/apps/resolve";
-import { resolvedAppsOf } from "../../../config/model/apps/resolved";
+import { resolveApp } from "../../../platform/apps/model/resolve";
+import { resolvedAppsOf } from "../../../platform/apps/model/resolved";
 import { distinctExports, exportsOf } from "../../../config/model/storage/shares";
 import {
   inheritedBackupsOf,
   sharedDirectoriesOf,
-} from "../../../config/model/storage/sharedDirectories";
+} from "../../../platform/apps/model/sharedDirectories";
 import { backupPrefix } from "../../../config/model/backups/destination";
-import { inventoryOf } from "../../../config/model/backups/inventory";
+import { inventoryOf } from "../../../platform/backups/model/inventory";
 import type { DataEntry } from "../../../config/model/backups/dataEntry";
-import { isInShareBackup } from "../../../config/model/backups/shareBackups";
-import { verifyRunsOf } from "../../../config/model/backups/server";
-import { daysPerMonth } from "../../../config/base/cron";
+import { isInShareBackup } from "../../../platform/backups/model/shareBackups";
+import { verifyRunsOf } from "../../../platform/backups/model/server";
+import { daysPerMonth } from "../../../base/cron";
 import type { Settings } from "../../../config/sections/settings";
-import { textAt } from "../../../config/base/json";
-import { firstUploadText } from "../../../config/model/cluster/firstUpload";
+import { textAt } from "../../../base/json";
+import { firstUploadText } from "../../../platform/backups/model/firstUpload";
 import { savedClaimName } from "../../../config/model/storage/sharedVolume";
 import { sharesNamespace } from "../../../config/sections/sharedStorage";
 import type { PreviewEvents } from "./events";

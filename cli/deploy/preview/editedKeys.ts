@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { stringify } from "yaml";
-import { stackSchemaOf } from "../../../config/sections/stackSchema";
-import { isList, isObject, type Json, type JsonObject, textAt } from "../../../config/base/json";
-import type { DecryptedConfig } from "../../../config/base/pulumi/cli";
-import { readStackFile } from "../../../config/file/stackFile";
+import { stackSchemaOf } from "../../../platform/settings/schema";
+import { isList, isObject, type Json, type JsonObject, textAt } from "../../../base/json";
+import type { DecryptedConfig } from "../../../base/pulumi/cli";
+import { readStackFile } from "../../../platform/stackFile/stackFile";
 import { parseSection } from "../../../config/file/configKeys";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import type { StackContext } from "../../stack/context";
 import type { KeyEdit, PreviewEvents } from "./events";
 

@@ -1,16 +1,16 @@
-import { isPlainHttp, lanAddressesOf, lanNodesOf } from "../../../config/model/apps/lanAddress";
-import { appsIn } from "../../../config/model/apps/resolved";
-import { stoppedAnnotation } from "../../../config/model/apps/stopped";
-import { imageVersion } from "../../../config/model/images/version";
-import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { isPlainHttp, lanAddressesOf, lanNodesOf } from "../../../platform/apps/model/lanAddress";
+import { appsIn } from "../../../platform/apps/model/resolved";
+import { stoppedAnnotation } from "../../../platform/apps/model/stopped";
+import { imageVersion } from "../../../platform/apps/images/version";
+import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../base/json";
 import { diskName } from "../../../config/sections/machine";
 import { locationOf } from "../../../config/model/nodes/labels";
-import { sum } from "../../../config/base/sum";
+import { sum } from "../../../base/sum";
 import { isOwnMachine } from "../../../config/model/nodes/topology";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import type { Settings } from "../../../config/sections/settings";
 import { sharedStorageClass } from "../../../config/sections/sharedStorage";
-import { toStrings } from "../../../config/base/values";
+import { toStrings } from "../../../base/values";
 import { table } from "../../base/terminal/table";
 import {
   type KeyEdit,
@@ -21,7 +21,7 @@ import {
   type Subject,
 } from "./events";
 import { rebootLines } from "./reboots";
-import { containersIn } from "../../../config/deployed/apps/images";
+import { containersIn } from "../../../platform/apps/deployed/images";
 
 /*
  * A plan in the words of the stack file: applications, nodes and features. A placeholder can stand in the place of any

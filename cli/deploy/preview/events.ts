@@ -1,10 +1,10 @@
 import { type ClusterVersions, deployedVersions } from "../../../config/deployed/state/versions";
-import { type Json, objectAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { type Json, objectAt, objectsAt, textAt, valueAt } from "../../../base/json";
 import { gatewayName } from "../../../config/model/network/gatewayListeners";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import type { PatchEffect, RunFact } from "../../../config/base/pulumi/runFacts";
-import { nameOfUrn, typeOfUrn } from "../../../config/base/pulumi/urn";
-import { toStrings } from "../../../config/base/values";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import type { PatchEffect, RunFact } from "../../../config/run/runFacts";
+import { nameOfUrn, typeOfUrn } from "../../../base/pulumi/urn";
+import { toStrings } from "../../../base/values";
 import { dueChanges } from "../../../migrations/steps";
 import { ownPack } from "../../stack/state/engineOutput";
 import { type VersionChange, versionChanges } from "./versionChanges";

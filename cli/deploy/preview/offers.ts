@@ -7,9 +7,9 @@ import {
   mergeJson,
   objectsAt,
   textAt,
-} from "../../../config/base/json";
-import { uniqueBy } from "../../../config/base/uniqueBy";
-import { ownValue } from "../../../config/base/values";
+} from "../../../base/json";
+import { uniqueBy } from "../../../base/uniqueBy";
+import { ownValue } from "../../../base/values";
 import { type OfferedKey, offeredKeys, splitOffer } from "../../../policies/engine/stackFileLine";
 
 /** Merges two settings, so that the result allows everything that either allows. */

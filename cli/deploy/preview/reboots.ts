@@ -1,8 +1,12 @@
-import { isObject, numberAt, textAt } from "../../../config/base/json";
-import { isServerOrVm, resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { isObject, numberAt, textAt } from "../../../base/json";
+import { isServerOrVm, resourceType } from "../../../base/pulumi/resourceTypes";
 import { patchesOf } from "../../../config/deployed/state/nodes";
 import { changeNames, changesAtBoot } from "../../../config/model/nodes/bootSettings";
-import { isRebootingTalos, needsReboot, restartsBy } from "../../../components/gate/restarts";
+import {
+  isRebootingTalos,
+  needsReboot,
+  restartsBy,
+} from "../../../components/talosNode/gate/restarts";
 import type { PreviewedChange, PreviewEvents } from "./events";
 
 /* What a plan does to running nodes: which of them reboot, and what waits for a later reboot. */

@@ -1,8 +1,8 @@
 import { isIPv4 } from "node:net";
-import { type Json, objectsAt, textAt } from "../../../config/base/json";
-import { uniqueBy } from "../../../config/base/uniqueBy";
+import { type Json, objectsAt, textAt } from "../../../base/json";
+import { uniqueBy } from "../../../base/uniqueBy";
 import { terminatesTls } from "../../../config/model/network/gatewayListeners";
-import { homeHostnames } from "../../../config/model/network/homeAccess";
+import { homeHostnames } from "../../../config/model/network/appAccess";
 import { homeAccessOf } from "../../../platform/homeAccess/model";
 import {
   gatewayNames,

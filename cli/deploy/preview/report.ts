@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
-import { worksWithoutTunnels } from "../../../components/talos/lanRules";
-import type { PlannedFeature } from "../../../config/model/features/plan";
-import { type JsonObject, objectAt, templateText, textAt } from "../../../config/base/json";
+import { worksWithoutTunnels } from "../../../components/talosNode/machineConfig/lanRules";
+import type { PlannedFeature } from "../../../config/model/plans/plan";
+import { type JsonObject, objectAt, templateText, textAt } from "../../../base/json";
 import { hasSite } from "../../../config/model/nodes/topology";
 import type { Settings } from "../../../config/sections/settings";
 import { allowancesKey, policyKey, splitOffer } from "../../../policies/engine/stackFileLine";

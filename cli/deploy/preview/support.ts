@@ -1,6 +1,6 @@
 import { cilium, oldestKubernetesOfCilium } from "../../../catalog/cilium";
 import type { ClusterVersions } from "../../../config/deployed/state/versions";
-import { isOlder, minorOf } from "../../../config/base/versions";
+import { isOlder, minorOf } from "../../../base/versions";
 import {
   endOfKubernetesSupport,
   newestTalos,

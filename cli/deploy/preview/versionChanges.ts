@@ -1,9 +1,9 @@
 import { images as platformImages } from "../../../catalog/images";
-import { type Images, imagesIn } from "../../../config/deployed/apps/images";
-import { repositoryOf } from "../../../config/model/images/imageName";
-import { compareReleases, releaseOf } from "../../../config/model/images/tags";
-import { imageVersion } from "../../../config/model/images/version";
-import { tagOf } from "../../../config/base/versions";
+import { type Images, imagesIn } from "../../../platform/apps/deployed/images";
+import { repositoryOf } from "../../../platform/apps/images/imageName";
+import { compareReleases, releaseOf } from "../../../platform/apps/images/tags";
+import { imageVersion } from "../../../platform/apps/images/version";
+import { tagOf } from "../../../base/versions";
 
 /** A container of a deployed application that gets another image. */
 export interface VersionChange {

@@ -1,4 +1,4 @@
-import type { ExportedState } from "../../../config/base/pulumi/state";
+import type { ExportedState } from "../../../base/pulumi/state";
 import { type Candidate, isPlaceholder, type PreviewStep } from "../../stack/state/candidates";
 import { withResource } from "../../stack/state/stateEdits";
 import { clientConfiguration, talosProvider } from "./machineSecrets";

@@ -1,6 +1,6 @@
-import type { PulumiCli } from "../../../config/base/pulumi/cli";
-import type { ExportedState, StateResource } from "../../../config/base/pulumi/state";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import type { PulumiCli } from "../../../base/pulumi/cli";
+import type { ExportedState, StateResource } from "../../../base/pulumi/state";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { causeOf } from "../../stack/state/engineOutput";
 import { isFailedCreation } from "../../stack/state/failedCreation";
 import { refresh, withChanges } from "../../stack/state/stateEdits";

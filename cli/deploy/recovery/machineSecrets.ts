@@ -1,6 +1,6 @@
-import type { ExportedState, StateResource } from "../../../config/base/pulumi/state";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { valueAtPath } from "../../../config/base/values";
+import type { ExportedState, StateResource } from "../../../base/pulumi/state";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { valueAtPath } from "../../../base/values";
 
 const secretsIn = (resources: readonly StateResource[]): StateResource | undefined =>
   resources.find(({ type }) => type === resourceType.machineSecrets);

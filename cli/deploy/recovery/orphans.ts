@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import type { PulumiCli } from "../../../config/base/pulumi/cli";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import type { ExportedState } from "../../../config/base/pulumi/state";
-import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
+import type { PulumiCli } from "../../../base/pulumi/cli";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import type { ExportedState } from "../../../base/pulumi/state";
+import { withTemporaryFolder } from "../../../base/temporaryFolder";
 import {
   type Candidate,
   importCandidates,

@@ -1,7 +1,7 @@
-import { type Json, type JsonObject, numberAt, objectsAt, textAt } from "../../../config/base/json";
-import type { PulumiCli } from "../../../config/base/pulumi/cli";
-import type { StateResource } from "../../../config/base/pulumi/state";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { type Json, type JsonObject, numberAt, objectsAt, textAt } from "../../../base/json";
+import type { PulumiCli } from "../../../base/pulumi/cli";
+import type { StateResource } from "../../../base/pulumi/state";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { isPlaceholder, type PreviewStep } from "../../stack/state/candidates";
 import { RecoveryError } from "../../stack/state/engine";
 import { refresh, withChanges, withoutPlaceholders } from "../../stack/state/stateEdits";

@@ -1,5 +1,5 @@
-import type { ExportedState, StateResource } from "../../../config/base/pulumi/state";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import type { ExportedState, StateResource } from "../../../base/pulumi/state";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import type { Candidate, PreviewStep } from "../../stack/state/candidates";
 import { withoutPlaceholders, withResource } from "../../stack/state/stateEdits";
 

@@ -1,4 +1,4 @@
-import { type Json, templateText, textAt, valueAt } from "../../../config/base/json";
+import { type Json, templateText, textAt, valueAt } from "../../../base/json";
 import { hasAccountAt } from "../../../config/model/nodes/topology";
 import type { Site } from "../../../config/sections/settings";
 import type { StackContext } from "../../stack/context";

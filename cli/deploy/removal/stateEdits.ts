@@ -1,5 +1,5 @@
-import type { ExportedState } from "../../../config/base/pulumi/state";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import type { ExportedState } from "../../../base/pulumi/state";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { isProvider, referenceOf, type Resource } from "../../stack/state/resources";
 import { withResources } from "../../stack/state/stateEdits";
 

@@ -1,6 +1,6 @@
 import { stringify } from "yaml";
 import { type ChartValues, releaseValues } from "../../../catalog/values";
-import { objectsOf } from "../../../config/model/features/planObjects";
+import { objectsOf } from "../../../config/model/plans/planObjects";
 import type { Settings } from "../../../config/sections/settings";
 
 const yamlOf = (document: object): string =>

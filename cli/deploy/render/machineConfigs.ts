@@ -1,12 +1,12 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { dummySetting } from "../../../config/file/encryptedSettings";
-import { messageOf } from "../../../config/base/messageOf";
+import { dummySetting } from "../../../platform/stackFile/encryptedSettings";
+import { messageOf } from "../../../base/messageOf";
 import { generatorContract } from "../../../config/model/nodes/talosLibrary";
-import { MissingProgramError, runSync } from "../../../config/base/processes";
+import { MissingProgramError, runSync } from "../../../base/processes";
 import type { NodeSettings, Settings } from "../../../config/sections/settings";
-import { StackFileError } from "../../../config/file/stackFile";
-import { minorDistance, versionIn } from "../../../config/base/versions";
+import { StackFileError } from "../../../platform/stackFile/stackFile";
+import { minorDistance, versionIn } from "../../../base/versions";
 import { toolDirectory } from "../../../simulation/installation";
 import {
   generateConfiguration,

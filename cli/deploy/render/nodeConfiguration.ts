@@ -2,9 +2,12 @@ import {
   endpointDocument,
   joinAddress,
   nearestControlPlane,
-} from "../../../components/talos/cluster";
-import { serializeDocument } from "../../../components/talos/document";
-import { addressDocument, nodeDocuments } from "../../../components/talos/machineDocuments";
+} from "../../../components/talosNode/machineConfig/cluster";
+import { serializeDocument } from "../../../components/talosNode/machineConfig/document";
+import {
+  addressDocument,
+  nodeDocuments,
+} from "../../../components/talosNode/machineConfig/machineDocuments";
 import { clusterMtu } from "../../../config/model/network/mtuChain";
 import type { NodeSettings, Settings } from "../../../config/sections/settings";
 

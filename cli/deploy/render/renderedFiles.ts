@@ -7,44 +7,47 @@ import {
   mariaDbOperatorValues,
   pdnsWebhookValues,
   powerDnsOperatorValues,
-} from "../../../components/dns/chartValues";
-import { mariaDbSpec } from "../../../components/dns/mariaDb";
-import { configurationFiles } from "../../../components/dns/nameServerConfiguration";
-import { networkPolicies } from "../../../components/dns/networkPolicies";
-import { providerDnsValues } from "../../../components/dns/provider";
-import { vpsFirewallRules } from "../../../components/machines/firewallRules";
-import { homeObjects } from "../../../components/home/homeAccess";
+} from "../../../components/galeraDns/chartValues";
+import { mariaDbSpec } from "../../../components/galeraDns/mariaDb";
+import { configurationFiles } from "../../../components/galeraDns/nameServerConfiguration";
+import { networkPolicies } from "../../../components/galeraDns/networkPolicies";
+import { providerDnsValues } from "../../../components/galeraDns/provider";
+import { vpsFirewallRules } from "../../../components/talosNode/machines/firewallRules";
+import { homeObjects } from "../../../platform/homeAccess/components/homeAccess";
 import {
   devicePluginValues,
   gpuOperatorValues,
-} from "../../../components/inference/gpuChartValues";
-import { certManagerValues } from "../../../components/platform/certManagerValues";
-import { ciliumValues, featureCiliumValues } from "../../../components/platform/ciliumValues";
-import { issuerSpecOf } from "../../../components/platform/clusterIssuer";
-import { defaultStorageClass } from "../../../components/platform/defaultStorageClass";
-import { gatewaySpec } from "../../../components/gateway/gateway";
-import { gatewayAddressObjects } from "../../../components/platform/gatewayAddress";
-import { hcloudCsiValues } from "../../../components/platform/hcloudCsiValues";
+} from "../../../components/gpuInference/gpuChartValues";
+import { certManagerValues } from "../../../components/hybridCluster/services/certManagerValues";
+import {
+  ciliumValues,
+  featureCiliumValues,
+} from "../../../components/hybridCluster/services/ciliumValues";
+import { issuerSpecOf } from "../../../components/hybridCluster/services/clusterIssuer";
+import { defaultStorageClass } from "../../../components/hybridCluster/services/defaultStorageClass";
+import { gatewaySpec } from "../../../components/shared/gateway/gateway";
+import { gatewayAddressObjects } from "../../../components/hybridCluster/services/gatewayAddress";
+import { hcloudCsiValues } from "../../../components/hybridCluster/services/hcloudCsiValues";
 import {
   localPathNodes,
   localPathValues,
   machineVolumesValues,
-} from "../../../components/platform/localPathValues";
-import { metadataDeny } from "../../../components/platform/metadataPolicy";
-import { proxmoxCsiValuesOf } from "../../../components/platform/proxmoxCsiValues";
-import { publishedPorts } from "../../../components/gateway/publishedPorts";
-import { imageKind, nodeSchematic } from "../../../components/talos/schematic";
+} from "../../../components/hybridCluster/services/localPathValues";
+import { metadataDeny } from "../../../components/hybridCluster/services/metadataPolicy";
+import { proxmoxCsiValuesOf } from "../../../components/hybridCluster/services/proxmoxCsiValues";
+import { publishedPorts } from "../../../components/shared/gateway/publishedPorts";
+import { imageKind, nodeSchematic } from "../../../components/talosNode/machineConfig/schematic";
 import {
   externalSecretsValues,
   reloaderValues,
   sealedSecretsValues,
-} from "../../../components/secrets/chartValues";
-import { csiDriverValues } from "../../../components/secrets/csi";
+} from "../../../components/vault/secrets/chartValues";
+import { csiDriverValues } from "../../../components/vault/secrets/csi";
 import { flavors } from "../../../components/vault/flavors";
 import { vaultValues } from "../../../components/vault/values";
-import { mergeValues } from "../../../config/base/values";
+import { mergeValues } from "../../../base/values";
 import { hasOtherLocations } from "../../../config/model/nodes/labels";
-import { failureImpactSummary } from "../../../config/model/cluster/failureImpact";
+import { failureImpactSummary } from "../../../platform/settings/failureImpact";
 import {
   hasTenants,
   listenerHostnames,
@@ -52,7 +55,7 @@ import {
 } from "../../../config/model/network/gatewayListeners";
 import { clusterMtu, type MtuChain } from "../../../config/model/network/mtuChain";
 import { placementOf } from "../../../config/model/nodes/placement";
-import { withReadyMade } from "../../../config/model/apps/readyMadeSettings";
+import { withReadyMade } from "../../../platform/apps/model/readyMadeSettings";
 import { hasSite, hasVendor } from "../../../config/model/nodes/topology";
 import {
   machineStorageClass,

@@ -1,6 +1,6 @@
-import { isList, isObject, type Json } from "../../../config/base/json";
-import type { StateResource } from "../../../config/base/pulumi/state";
-import { ownValue } from "../../../config/base/values";
+import { isList, isObject, type Json } from "../../../base/json";
+import type { StateResource } from "../../../base/pulumi/state";
+import { ownValue } from "../../../base/values";
 import { describeResource } from "./unrecorded";
 
 /** The paths of the lists that have more entries in the cluster. */

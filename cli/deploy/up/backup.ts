@@ -1,4 +1,4 @@
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import { sheetProblem } from "../../backups/sheet/record";
 import { backUpStateNow } from "../../backups/state/backUp";
 import { destinationsOf, isOnThisMachine, stackSettings } from "../../backups/state/destinations";

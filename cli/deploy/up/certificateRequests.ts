@@ -1,9 +1,9 @@
 import { lookup } from "node:dns/promises";
-import { isReady } from "../../../components/kubernetes/readiness";
-import type { Json } from "../../../config/base/json";
-import type { Certificate } from "../../../config/base/kubernetes/kinds/certManager";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
+import type { Json } from "../../../base/json";
+import type { Certificate } from "../../../base/kubernetes/kinds/certManager";
 import { gatewayNamespace } from "../../../config/model/network/gatewayListeners";
-import { homeHostnames } from "../../../config/model/network/homeAccess";
+import { homeHostnames } from "../../../config/model/network/appAccess";
 import { homeAccessOf } from "../../../platform/homeAccess/model";
 import { gatewayNames, gatewayRecord, isAddress } from "../../../config/model/cluster/hostnames";
 import type { Settings } from "../../../config/sections/settings";

@@ -1,15 +1,15 @@
-import { inParallel } from "../../../config/base/inParallel";
-import { isObject, type JsonObject, objectAt, textAt, valueAt } from "../../../config/base/json";
-import { maskedSecret, unknownValue } from "../../../config/base/pulumi/engineValues";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { mayConnectTo } from "../../../config/base/pulumi/simulatedRun";
-import { localChart } from "../../../config/base/render/chartSource";
-import { withoutUrlCredentials } from "../../../config/base/render/credentials";
-import { RenderError } from "../../../config/base/render/errors";
-import { fetchChart } from "../../../config/base/render/fetchChart";
-import { hasExternalSchema, renderChart } from "../../../config/base/render/renderChart";
-import type { RenderOptions } from "../../../config/base/render/renderer";
-import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
+import { inParallel } from "../../../base/inParallel";
+import { isObject, type JsonObject, objectAt, textAt, valueAt } from "../../../base/json";
+import { maskedSecret, unknownValue } from "../../../base/pulumi/engineValues";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { mayConnectTo } from "../../../config/run/simulatedRun";
+import { localChart } from "../../../base/render/chartSource";
+import { withoutUrlCredentials } from "../../../base/render/credentials";
+import { RenderError } from "../../../base/render/errors";
+import { fetchChart } from "../../../base/render/fetchChart";
+import { hasExternalSchema, renderChart } from "../../../base/render/renderChart";
+import type { RenderOptions } from "../../../base/render/renderer";
+import { withTemporaryFolder } from "../../../base/temporaryFolder";
 import type { Plan } from "../guard/plan";
 import { indented, type UpContext } from "./context";
 

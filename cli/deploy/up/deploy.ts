@@ -1,5 +1,5 @@
-import type { RunOptions } from "../../../config/base/processes";
-import { stepsTakenVariable } from "../../../config/base/pulumi/skippedSteps";
+import type { RunOptions } from "../../../base/processes";
+import { stepsTakenVariable } from "../../../config/run/skippedSteps";
 import { migratesVariable } from "../../../migrations/steps";
 import { runChecks } from "../../health/checks/runChecks";
 import { lock } from "../../health/doctor/lock";

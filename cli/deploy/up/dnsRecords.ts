@@ -4,10 +4,10 @@ import {
   recordsPath,
   synchronizeZones,
   zonesPath,
-} from "../../../components/dns/synchronize";
-import { gatewayName, gatewayNamespace } from "../../../components/gateway/gateway";
-import { fixOfError } from "../../../config/base/fixableError";
-import { messageOf } from "../../../config/base/messageOf";
+} from "../../../components/galeraDns/synchronize";
+import { gatewayName, gatewayNamespace } from "../../../components/shared/gateway/gateway";
+import { fixOfError } from "../../../base/fixableError";
+import { messageOf } from "../../../base/messageOf";
 import type { Plan } from "../guard/plan";
 import type { UpContext } from "./context";
 

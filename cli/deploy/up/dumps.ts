@@ -1,15 +1,15 @@
 // @lazyImports
-import { stopsNode } from "../../../components/gate/restarts";
-import { type Json, objectAt, textAt } from "../../../config/base/json";
-import { messageOf } from "../../../config/base/messageOf";
-import { isServerOrVm, resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { typesOfUrn } from "../../../config/base/pulumi/urn";
+import { stopsNode } from "../../../components/talosNode/gate/restarts";
+import { type Json, objectAt, textAt } from "../../../base/json";
+import { messageOf } from "../../../base/messageOf";
+import { isServerOrVm, resourceType } from "../../../base/pulumi/resourceTypes";
+import { typesOfUrn } from "../../../base/pulumi/urn";
 import {
   appDeploymentType,
   endsPods,
   lostDatabasesIn,
   requireConfirmedDumps,
-} from "../../../config/deployed/apps/lostDatabases";
+} from "../../../platform/apps/deployed/lostDatabases";
 import { findLostDatabases } from "../../stack/cluster/lostDatabases";
 import {
   isReplacedOrDeleted,

@@ -1,7 +1,7 @@
 import { changeCommand } from "../../../config/problems/fix";
-import { waiverText } from "../../../config/base/pulumi/skippedSteps";
-import type { ExportedState } from "../../../config/base/pulumi/state";
-import { isMachineResource } from "../../../config/base/pulumi/resourceTypes";
+import { waiverText } from "../../../config/run/skippedSteps";
+import type { ExportedState } from "../../../base/pulumi/state";
+import { isMachineResource } from "../../../base/pulumi/resourceTypes";
 import { ageRows, type StoredData, storedData, unreadableBuckets } from "../../backups/data/stored";
 import { table } from "../../base/terminal/table";
 import { bootstrapOf } from "../../stack/state/resources";

@@ -1,5 +1,5 @@
 import { featureKeyOf } from "../../../config/deployed/state/features";
-import { featureFile } from "../../../config/model/features/featureFile";
+import { featureFile } from "../../../platform/plans/featureFile";
 import type { Plan } from "../guard/plan";
 import type { UpContext } from "./context";
 

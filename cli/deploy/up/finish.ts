@@ -1,10 +1,10 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { isReady } from "../../../components/kubernetes/readiness";
-import { FixableError } from "../../../config/base/fixableError";
-import { type Json, textAt } from "../../../config/base/json";
-import { messageOf } from "../../../config/base/messageOf";
-import { valueAt } from "../../../config/base/values";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
+import { FixableError } from "../../../base/fixableError";
+import { type Json, textAt } from "../../../base/json";
+import { messageOf } from "../../../base/messageOf";
+import { valueAt } from "../../../base/values";
 import { readJournal } from "../../backups/loss/journal";
 import { exitCodes } from "../../base/command/exitCodes";
 import { statusThrough } from "../../health/status/clusterStatus";

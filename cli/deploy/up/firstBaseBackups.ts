@@ -1,6 +1,6 @@
 // @lazyImports
-import { messageOf } from "../../../config/base/messageOf";
-import { movesArchive } from "../../../config/deployed/state/archive";
+import { messageOf } from "../../../base/messageOf";
+import { movesArchive } from "../../../platform/backups/model/deployedArchive";
 import { failedOf, forEachHolder, type Task } from "../../backups/data/each";
 import type { Holder, Log } from "../../backups/data/holder";
 import { findHolders, searchesOf } from "../../backups/data/searches";

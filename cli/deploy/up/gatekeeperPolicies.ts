@@ -1,8 +1,8 @@
 import path from "node:path";
-import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
-import { messageOf } from "../../../config/base/messageOf";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { isOfAdmission } from "../../../config/deployed/state/admission";
+import type { KubernetesObject } from "../../../base/kubernetes/kinds/live";
+import { messageOf } from "../../../base/messageOf";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { isOfAdmission } from "../../../platform/plans/deployedAdmission";
 import type { Cluster } from "../../stack/cluster/cluster";
 import { isDeleted, nameOf } from "../../stack/cluster/objects";
 import type { Plan } from "../guard/plan";

@@ -1,5 +1,5 @@
 // @lazyImports
-import { resolvedAppsOf } from "../../../config/model/apps/resolved";
+import { resolvedAppsOf } from "../../../platform/apps/model/resolved";
 import type { Settings } from "../../../config/sections/settings";
 import type { VersionChange } from "../preview/versionChanges";
 

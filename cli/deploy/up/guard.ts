@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import { consequencesOf, type EntryChange } from "../guard/entries";
 import { applyOverrides, readOverrides } from "../guard/overrides";
 import type { Plan } from "../guard/plan";

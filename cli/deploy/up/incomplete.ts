@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { machineKeysOf } from "../../../config/deployed/state/nodes";
 import { isOwnMachine } from "../../../config/model/nodes/topology";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { bootstrapOf, type Resource } from "../../stack/state/resources";
 import {
   type DeployedMachine,

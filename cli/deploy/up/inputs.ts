@@ -1,8 +1,8 @@
 import { readdirSync } from "node:fs";
 import path from "node:path";
 import { withFilesBeside } from "../../../config/file/filesBeside";
-import { readStackFileAt } from "../../../config/file/stackFile";
-import { features } from "../../../features";
+import { readStackFileAt } from "../../../platform/stackFile/stackFile";
+import { features } from "../../../platform/features";
 import { checksumOf } from "../../base/files/checksum";
 import { tryRead } from "../../base/files/tryRead";
 

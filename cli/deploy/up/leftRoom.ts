@@ -1,4 +1,4 @@
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import { hasVendor } from "../../../config/model/nodes/topology";
 import { RestoreLease } from "../../backups/loss/lease";
 import { hasMadeRoom, releaseRoom } from "../../backups/recovery/room";

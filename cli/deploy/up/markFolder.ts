@@ -1,4 +1,4 @@
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import { claimFolder, ownMarker } from "../../stack/bucket/owner";
 import type { UpContext } from "./context";
 

@@ -1,16 +1,16 @@
 // @lazyImports
 import { mkdirSync } from "node:fs";
 import path from "node:path";
-import { FixableError } from "../../../config/base/fixableError";
+import { FixableError } from "../../../base/fixableError";
 import { judgeFindings } from "../../../config/checks/common/judgeFindings";
 import { placeholderProblems } from "../../../config/checks/input/placeholders";
 import { ConfigError } from "../../../config/problems/configError";
 import { isError } from "../../../config/problems/problem";
-import { readParsedStack } from "../../../config/file/stackFile";
-import { features } from "../../../features";
-import { messageOf } from "../../../config/base/messageOf";
-import type { ExportedState } from "../../../config/base/pulumi/state";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { readParsedStack } from "../../../platform/stackFile/stackFile";
+import { features } from "../../../platform/features";
+import { messageOf } from "../../../base/messageOf";
+import type { ExportedState } from "../../../base/pulumi/state";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { refuseDuringRestore } from "../../backups/loss/unfinished";
 import { UnavailableError } from "../../base/unavailableError";
 import type { CheckResult } from "../../health/checks/runChecks";

@@ -1,12 +1,12 @@
 import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { type Json, objectAt, textAt } from "../../../config/base/json";
-import { factsVariable, parseFacts } from "../../../config/base/pulumi/runFacts";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { readParsedStack } from "../../../config/file/stackFile";
+import { type Json, objectAt, textAt } from "../../../base/json";
+import { factsVariable, parseFacts } from "../../../config/run/runFacts";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { readParsedStack } from "../../../platform/stackFile/stackFile";
 import { parseSection } from "../../../config/file/configKeys";
 import { policyKey } from "../../../policies/engine/stackFileLine";
-import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
+import { withTemporaryFolder } from "../../../base/temporaryFolder";
 import { migratesVariable } from "../../../migrations/steps";
 import { policyPack, runEngine } from "../../stack/state/runEngine";
 import type { Plan } from "../guard/plan";

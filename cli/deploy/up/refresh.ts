@@ -1,11 +1,11 @@
-import { FixableError } from "../../../config/base/fixableError";
-import { withKeptVersions } from "../../../config/deployed/apps/keptVersions";
+import { FixableError } from "../../../base/fixableError";
+import { withKeptVersions } from "../../../platform/apps/deployed/keptVersions";
 import { ConfigError } from "../../../config/problems/configError";
 import { settingFix } from "../../../config/problems/fix";
-import type { JsonObject } from "../../../config/base/json";
-import type { PulumiCli } from "../../../config/base/pulumi/cli";
-import { pendingOperations, type StateResource } from "../../../config/base/pulumi/state";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import type { JsonObject } from "../../../base/json";
+import type { PulumiCli } from "../../../base/pulumi/cli";
+import { pendingOperations, type StateResource } from "../../../base/pulumi/state";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { engineFailure, runEngine } from "../../stack/state/runEngine";
 import { isRepeated, refreshArguments, withRepeatedUpdates } from "../../stack/state/stateEdits";
 import { firstNames } from "../../stack/texts";

@@ -1,10 +1,10 @@
-import { lanNodesOf, lanPagesOf } from "../../../config/model/apps/lanAddress";
-import { resolvedAppsOf } from "../../../config/model/apps/resolved";
-import { isStopped } from "../../../config/model/apps/stopped";
-import { type Json, objectAt, templateText } from "../../../config/base/json";
+import { lanNodesOf, lanPagesOf } from "../../../platform/apps/model/lanAddress";
+import { resolvedAppsOf } from "../../../platform/apps/model/resolved";
+import { isStopped } from "../../../platform/apps/model/stopped";
+import { type Json, objectAt, templateText } from "../../../base/json";
 import { gatewayNames } from "../../../config/model/cluster/hostnames";
-import { entryOf } from "../../../config/model/apps/readyMadeSettings";
-import { type Monitoring, receiversOf } from "../../../features/monitoring/schema";
+import { entryOf } from "../../../platform/apps/model/readyMadeSettings";
+import { type Monitoring, receiversOf } from "../../../platform/features/monitoring/schema";
 import type { Status } from "../../health/status/clusterStatus";
 import { hasCertificates } from "../../health/status/hostnames";
 import { statusScreen } from "../../health/status/screen";

@@ -1,7 +1,7 @@
-import { messageOf } from "../../../config/base/messageOf";
-import { aboutApp } from "../../../config/deployed/apps/changes";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { valueAt } from "../../../config/base/values";
+import { messageOf } from "../../../base/messageOf";
+import { aboutApp } from "../../../platform/apps/deployed/changes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { valueAt } from "../../../base/values";
 import { leftoverBackups } from "../../backups/leftovers/backups";
 import type { LeftoverSearch, PurgeContext } from "../../backups/leftovers/leftover";
 import { leftoverVolumes } from "../../backups/leftovers/volumes";

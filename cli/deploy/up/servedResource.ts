@@ -1,5 +1,5 @@
-import type { Json } from "../../../config/base/json";
-import type { Live } from "../../../config/base/kubernetes/kinds/live";
+import type { Json } from "../../../base/json";
+import type { Live } from "../../../base/kubernetes/kinds/live";
 
 type ApiResource = Live<{ kind: string; name: string; namespaced: boolean }>;
 

@@ -7,12 +7,12 @@ import {
   nodeSchematic,
   type Schematic,
   snapshotSelector,
-} from "../../../components/talos/schematic";
-import { FixableError } from "../../../config/base/fixableError";
-import { type Json, textAt } from "../../../config/base/json";
-import { messageOf } from "../../../config/base/messageOf";
+} from "../../../components/talosNode/machineConfig/schematic";
+import { FixableError } from "../../../base/fixableError";
+import { type Json, textAt } from "../../../base/json";
+import { messageOf } from "../../../base/messageOf";
 import { hasSite } from "../../../config/model/nodes/topology";
-import type { RunResult } from "../../../config/base/processes";
+import type { RunResult } from "../../../base/processes";
 import type { Settings } from "../../../config/sections/settings";
 import { curlCommand, jsonBody, sendRequest } from "../../base/http/request";
 import { extended } from "../../stack/context";

@@ -1,6 +1,6 @@
-import { FixableError } from "../../../config/base/fixableError";
-import { numberAt, objectsAt } from "../../../config/base/json";
-import { messageOf } from "../../../config/base/messageOf";
+import { FixableError } from "../../../base/fixableError";
+import { numberAt, objectsAt } from "../../../base/json";
+import { messageOf } from "../../../base/messageOf";
 import { NotYet } from "../../base/wait";
 import type { StackContext } from "../../stack/context";
 import type { Hetzner } from "../../stack/vendors/hetzner";

@@ -1,10 +1,10 @@
-import { FixableError } from "../../../config/base/fixableError";
-import { type Json, objectAt } from "../../../config/base/json";
-import type { PersistentVolumeClaim } from "../../../config/base/kubernetes/kinds/builtIn";
-import { messageOf } from "../../../config/base/messageOf";
-import { isMachineResource, resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { mayConnectTo } from "../../../config/base/pulumi/simulatedRun";
-import { uniqueBy } from "../../../config/base/uniqueBy";
+import { FixableError } from "../../../base/fixableError";
+import { type Json, objectAt } from "../../../base/json";
+import type { PersistentVolumeClaim } from "../../../base/kubernetes/kinds/builtIn";
+import { messageOf } from "../../../base/messageOf";
+import { isMachineResource, resourceType } from "../../../base/pulumi/resourceTypes";
+import { mayConnectTo } from "../../../config/run/simulatedRun";
+import { uniqueBy } from "../../../base/uniqueBy";
 import { hasVendor } from "../../../config/model/nodes/topology";
 import { allowancesIn } from "../../../config/model/storage/allowanceQuota";
 import {

@@ -2,14 +2,14 @@ import {
   type Connection,
   ignoreNotFound,
   UnreachableError,
-} from "../../../components/kubernetes/connection";
-import { type Json, type JsonObject, numberAt, objectsAt, textAt } from "../../../config/base/json";
-import type { Secret } from "../../../config/base/kubernetes/kinds/builtIn";
-import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
-import { messageOf } from "../../../config/base/messageOf";
-import type { ExportedState, StateResource } from "../../../config/base/pulumi/state";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { mayConnectTo } from "../../../config/base/pulumi/simulatedRun";
+} from "../../../components/shared/kubernetes/connection";
+import { type Json, type JsonObject, numberAt, objectsAt, textAt } from "../../../base/json";
+import type { Secret } from "../../../base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../base/kubernetes/kinds/live";
+import { messageOf } from "../../../base/messageOf";
+import type { ExportedState, StateResource } from "../../../base/pulumi/state";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { mayConnectTo } from "../../../config/run/simulatedRun";
 import { once } from "../../base/once";
 import { createdAt, labelOf, nameOf, namespaceOf, uidOf } from "../../stack/cluster/objects";
 import { isRepeated } from "../../stack/state/stateEdits";

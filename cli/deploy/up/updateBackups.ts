@@ -1,15 +1,19 @@
 // @lazyImports
-import { FixableError } from "../../../config/base/fixableError";
-import type { ResourceChange } from "../../../config/base/pulumi/protectionRequest";
-import { waiverText } from "../../../config/base/pulumi/skippedSteps";
-import { appsIn } from "../../../config/model/apps/resolved";
-import { sharedDirectoriesOf } from "../../../config/model/storage/sharedDirectories";
-import { dataPlaceOf, hasBackup, lostPlaceOf } from "../../../config/model/backups/databaseServers";
-import { inventoryOf } from "../../../config/model/backups/inventory";
-import { type Json, textAt } from "../../../config/base/json";
-import { containersOf, mainContainerOf } from "../../../config/model/apps/containers";
-import type { App } from "../../../config/model/apps/apps";
-import { databaseImageOf } from "../../../config/model/images/databaseImages";
+import { FixableError } from "../../../base/fixableError";
+import type { ResourceChange } from "../../../config/run/protectionRequest";
+import { waiverText } from "../../../config/run/skippedSteps";
+import { appsIn } from "../../../platform/apps/model/resolved";
+import { sharedDirectoriesOf } from "../../../platform/apps/model/sharedDirectories";
+import {
+  dataPlaceOf,
+  hasBackup,
+  lostPlaceOf,
+} from "../../../platform/backups/model/databaseServers";
+import { inventoryOf } from "../../../platform/backups/model/inventory";
+import { type Json, textAt } from "../../../base/json";
+import { containersOf, mainContainerOf } from "../../../platform/apps/model/containers";
+import type { App } from "../../../platform/apps/model/apps";
+import { databaseImageOf } from "../../../platform/apps/images/databaseImages";
 import type { Settings } from "../../../config/sections/settings";
 import { backupContext } from "../../backups/data/context";
 import { failedOf, ownersOf } from "../../backups/data/each";

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import type { ExportedState } from "../../../config/base/pulumi/state";
+import type { ExportedState } from "../../../base/pulumi/state";
 import { exitCodes } from "../../base/command/exitCodes";
 import { exitCodeOfResults } from "../../health/checks/runChecks";
 import { defaultTimeoutSeconds } from "../../health/verify/checkNames";

@@ -1,5 +1,5 @@
-import { containersOf, ImagePulls } from "../../../components/kubernetes/imagePulls";
-import { isReady } from "../../../components/kubernetes/readiness";
+import { containersOf, ImagePulls } from "../../../components/shared/kubernetes/imagePulls";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
 import {
   type JsonObject,
   objectAt,
@@ -7,10 +7,10 @@ import {
   templateText,
   textAt,
   valueAt,
-} from "../../../config/base/json";
-import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { emptySharesOf } from "../../../config/model/apps/shareChecks";
+} from "../../../base/json";
+import type { Pod } from "../../../base/kubernetes/kinds/builtIn";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { emptySharesOf } from "../../../platform/apps/model/shareChecks";
 import { printable } from "../../base/terminal/printable";
 import { type ClusterReader, podReport, problemOf, secretsIn } from "../../health/pods/podReport";
 import { safeMessage } from "../../health/pods/podText";

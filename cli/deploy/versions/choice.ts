@@ -1,8 +1,8 @@
-import { isCommit, type Release, releaseOf } from "../../../config/model/images/tags";
-import { isOlder } from "../../../config/model/images/updatePath";
-import { imageVersion } from "../../../config/model/images/version";
-import { databaseImageOf } from "../../../config/model/images/databaseImages";
-import { tagOf } from "../../../config/base/versions";
+import { isCommit, type Release, releaseOf } from "../../../platform/apps/images/tags";
+import { isOlder } from "../../../platform/apps/images/updatePath";
+import { imageVersion } from "../../../platform/apps/images/version";
+import { databaseImageOf } from "../../../platform/apps/images/databaseImages";
+import { tagOf } from "../../../base/versions";
 import { doubtOf, entryWithStops, newestOf, releasesIn, successorsOf, upToStop } from "./newer";
 import type { Pin } from "./pins";
 import type { Build } from "./tagList";

@@ -1,6 +1,6 @@
-import type { ResolvedApp } from "../../../config/model/apps/app";
-import { withKeptVersions } from "../../../config/deployed/apps/keptVersions";
-import { resolvedAppsOf } from "../../../config/model/apps/resolved";
+import type { ResolvedApp } from "../../../platform/apps/model/app";
+import { withKeptVersions } from "../../../platform/apps/deployed/keptVersions";
+import { resolvedAppsOf } from "../../../platform/apps/model/resolved";
 import { formatValue } from "../../../config/problems/problem";
 import { UsageError } from "../../base/command/exitCodes";
 import type { StackContext } from "../../stack/context";

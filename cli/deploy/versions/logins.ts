@@ -1,6 +1,6 @@
 import { registryLogin } from "../../../catalog/registry";
-import { FixableError } from "../../../config/base/fixableError";
-import { imageNameOf } from "../../../config/model/images/imageName";
+import { FixableError } from "../../../base/fixableError";
+import { imageNameOf } from "../../../platform/apps/images/imageName";
 import type { RegistryLogin } from "../../base/http/registryClient";
 import { once } from "../../base/once";
 import type { StackContext } from "../../stack/context";

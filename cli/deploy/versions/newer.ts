@@ -1,14 +1,14 @@
-import { readyMadeEntries } from "../../../catalog/apps/entries";
-import type { ReadyMade } from "../../../catalog/apps/entry";
-import { repositoryOf } from "../../../config/model/images/imageName";
+import { readyMadeEntries } from "../../../platform/readyMade/entries";
+import type { ReadyMade } from "../../../platform/readyMade/entry";
+import { repositoryOf } from "../../../platform/apps/images/imageName";
 import {
   compareReleases,
   compareTexts,
   isOneBuild,
   type Release,
   releaseOf,
-} from "../../../config/model/images/tags";
-import { isOlder, lineOf, majorOf, skippedStop } from "../../../config/model/images/updatePath";
+} from "../../../platform/apps/images/tags";
+import { isOlder, lineOf, majorOf, skippedStop } from "../../../platform/apps/images/updatePath";
 
 /* What a list of tags tells about the successors of a release. */
 

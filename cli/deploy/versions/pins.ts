@@ -1,9 +1,9 @@
-import type { App, ResolvedApp } from "../../../config/model/apps/app";
-import { isExternal } from "../../../config/model/apps/external";
-import { imageVersion } from "../../../config/model/images/version";
-import { helpersOf } from "../../../config/model/apps/containers";
-import { entryOf } from "../../../config/model/apps/readyMadeSettings";
-import { tagOf } from "../../../config/base/versions";
+import type { App, ResolvedApp } from "../../../platform/apps/model/app";
+import { isExternal } from "../../../platform/apps/model/external";
+import { imageVersion } from "../../../platform/apps/images/version";
+import { helpersOf } from "../../../platform/apps/model/containers";
+import { entryOf } from "../../../platform/apps/model/readyMadeSettings";
+import { tagOf } from "../../../base/versions";
 
 /** An image whose version the owner sets with one key. */
 export interface Pin {

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import type { ImageName } from "../../../config/model/images/imageName";
-import { objectAt, textAt } from "../../../config/base/json";
+import type { ImageName } from "../../../platform/apps/images/imageName";
+import { objectAt, textAt } from "../../../base/json";
 import {
   type RegistryAnswer,
   RegistryClient,

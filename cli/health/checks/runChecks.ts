@@ -1,4 +1,4 @@
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import { exitCodes } from "../../base/command/exitCodes";
 import { UnavailableError } from "../../base/unavailableError";
 import { type Check, type CheckContext, type Finding, unknown } from "./check";

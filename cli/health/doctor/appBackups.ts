@@ -1,10 +1,10 @@
-import { backedUpPaths } from "../../../components/apps/volumeBackup";
-import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
-import { appsIn } from "../../../config/model/apps/resolved";
-import { backupSites, maintenanceName } from "../../../config/model/backups/server";
+import { backedUpPaths } from "../../../platform/apps/components/volumeBackup";
+import type { KubernetesObject } from "../../../base/kubernetes/kinds/live";
+import { appsIn } from "../../../platform/apps/model/resolved";
+import { backupSites, maintenanceName } from "../../../platform/backups/model/server";
 import { backupNamespace } from "../../../config/model/backups/volumeServers";
-import { messageOf } from "../../../config/base/messageOf";
-import { namespace as bucketsNamespace } from "../../../features/buckets/requests";
+import { messageOf } from "../../../base/messageOf";
+import { namespace as bucketsNamespace } from "../../../platform/features/buckets/requests";
 import { nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
 import { type BackupObjects, type BackupVerdict, claimsKind, isFault } from "../backupJudge";
 import { backUpNow, runAgain } from "../backupSteps";

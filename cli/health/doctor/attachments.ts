@@ -1,8 +1,5 @@
-import type {
-  PersistentVolume,
-  VolumeAttachment,
-} from "../../../config/base/kubernetes/kinds/builtIn";
-import { messageOf } from "../../../config/base/messageOf";
+import type { PersistentVolume, VolumeAttachment } from "../../../base/kubernetes/kinds/builtIn";
+import { messageOf } from "../../../base/messageOf";
 import { hasAccountAt } from "../../../config/model/nodes/topology";
 import { csiDrivers } from "../../../config/model/storage/volumeClasses";
 import type { Settings, Site } from "../../../config/sections/settings";

@@ -1,5 +1,5 @@
-import { allRepositories } from "../../../components/backup/scripts";
-import type { CronJob } from "../../../config/base/kubernetes/kinds/builtIn";
+import { allRepositories } from "../../../platform/backups/components/scripts";
+import type { CronJob } from "../../../base/kubernetes/kinds/builtIn";
 import { backupNamespace } from "../../../config/model/backups/volumeServers";
 import { variablesOfCronJob } from "../../stack/cluster/cronJob";
 import { type BackupObjects, type BackupVerdict, isFault } from "../backupJudge";

@@ -1,5 +1,5 @@
-import { inventoryOf } from "../../../config/model/backups/inventory";
-import { retentionJob } from "../../../features/postgres/databases";
+import { inventoryOf } from "../../../platform/backups/model/inventory";
+import { retentionJob } from "../../../platform/features/postgres/databases";
 import { maximumAgeHours } from "../../backups/age";
 import { type BackupJob, backupJobs } from "../../backups/jobs";
 import { UnavailableError } from "../../base/unavailableError";

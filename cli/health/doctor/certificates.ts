@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { parse, parseDocument } from "yaml";
-import { textOrEmpty, valueAtPath } from "../../../config/base/values";
+import { textOrEmpty, valueAtPath } from "../../../base/values";
 import { type Check, type CheckContext, type Finding, ok, problem } from "../checks/check";
 
 const dayMilliseconds = 24 * 3_600_000;

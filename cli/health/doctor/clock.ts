@@ -1,4 +1,4 @@
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import { hasSite, hasVendor } from "../../../config/model/nodes/topology";
 import { backupJobs } from "../../backups/jobs";
 import { curlCommand, sendRequest } from "../../base/http/request";

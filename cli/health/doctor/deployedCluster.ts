@@ -1,5 +1,5 @@
-import { fixOfError, problemOfError } from "../../../config/base/fixableError";
-import { PulumiError } from "../../../config/base/pulumi/error";
+import { fixOfError, problemOfError } from "../../../base/fixableError";
+import { PulumiError } from "../../../base/pulumi/error";
 import { UnavailableError } from "../../base/unavailableError";
 import type { Cluster } from "../../stack/cluster/cluster";
 import type { CheckContext } from "../checks/check";

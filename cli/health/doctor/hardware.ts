@@ -2,7 +2,7 @@ import {
   disksMatching,
   type Hardware,
   mainboardOf,
-} from "../../../components/machines/own/hardware";
+} from "../../../components/talosNode/machines/own/hardware";
 import { diskName, diskSelector } from "../../../config/sections/machine";
 import type { MachineNode } from "../../../config/model/nodes/topology";
 import { type Check, type Finding, ok, warning } from "../checks/check";

@@ -1,4 +1,4 @@
-import { featureFile } from "../../../config/model/features/featureFile";
+import { featureFile } from "../../../platform/plans/featureFile";
 import { hasAccountAt, hasVendor } from "../../../config/model/nodes/topology";
 import type { Settings } from "../../../config/sections/settings";
 import type { Check } from "../checks/check";

@@ -1,5 +1,5 @@
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { nameOfUrn } from "../../../config/base/pulumi/urn";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { nameOfUrn } from "../../../base/pulumi/urn";
 import { checkByHand, judgeIommuGroup } from "../../../config/model/nodes/iommuGroup";
 import { hostOf, isVm } from "../../../config/model/nodes/topology";
 import type { HomeNodeSettings } from "../../../config/sections/settings";

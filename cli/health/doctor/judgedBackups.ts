@@ -1,4 +1,4 @@
-import { retentionJob } from "../../../features/postgres/databases";
+import { retentionJob } from "../../../platform/features/postgres/databases";
 import { printable } from "../../base/terminal/printable";
 import {
   type BackupObjects,

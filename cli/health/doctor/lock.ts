@@ -1,4 +1,4 @@
-import { pendingOperations } from "../../../config/base/pulumi/state";
+import { pendingOperations } from "../../../base/pulumi/state";
 import { backendFilesRemote, formatLock, listLocks } from "../../backups/state/locks";
 import { BackupError } from "../../stack/bucket/backupError";
 import { projectName } from "../../stack/project/pulumiFiles";

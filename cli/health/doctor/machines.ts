@@ -3,7 +3,7 @@ import {
   linkRefusals,
   planInstallation,
   type Refusal,
-} from "../../../components/machines/own/installation";
+} from "../../../components/talosNode/machines/own/installation";
 import { plannedSettings } from "../../stack/state/clusterVersions";
 import { machineSharesOf } from "../../../config/model/storage/shares";
 import { isOwnMachine, type MachineNode } from "../../../config/model/nodes/topology";

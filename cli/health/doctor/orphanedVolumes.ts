@@ -1,7 +1,7 @@
 import type {
   PersistentVolume,
   PersistentVolumeClaim,
-} from "../../../config/base/kubernetes/kinds/builtIn";
+} from "../../../base/kubernetes/kinds/builtIn";
 import { csiDrivers } from "../../../config/model/storage/volumeClasses";
 import { claimOfVolume } from "../../backups/loss/loss";
 import { nameOf, qualifiedName } from "../../stack/cluster/objects";

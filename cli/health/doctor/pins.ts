@@ -1,5 +1,5 @@
 import { pinsChecked } from "../../../catalog/checked";
-import { daysBetween } from "../../../config/base/values";
+import { daysBetween } from "../../../base/values";
 import { type Check, ok, warning } from "../checks/check";
 
 const maximumAgeDays = 90;

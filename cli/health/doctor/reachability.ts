@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { noteFailedConnection } from "../../../components/kubernetes/failedConnections";
-import { machineStage } from "../../../components/gate/machineState";
-import { messageOf } from "../../../config/base/messageOf";
+import { noteFailedConnection } from "../../../components/shared/kubernetes/failedConnections";
+import { machineStage } from "../../../components/talosNode/gate/machineState";
+import { messageOf } from "../../../base/messageOf";
 import { isOwnMachine } from "../../../config/model/nodes/topology";
 import { tcpError } from "../../base/tcp";
 import { readTalosconfig } from "../../stack/cluster/talosconfig";

@@ -1,9 +1,9 @@
-import { enabledFeatures, neededSecrets } from "../../../config/model/features/enabled";
-import type { Features } from "../../../config/model/features/feature";
+import { enabledFeatures, neededSecrets } from "../../../platform/plans/enabled";
+import type { Features } from "../../../platform/plans/feature";
 import { neededCoreSecrets } from "../../../config/model/cluster/neededSecrets";
-import type { SecretSpec } from "../../../config/base/secrets/coreSecrets";
+import type { SecretSpec } from "../../../config/names/coreSecrets";
 import { secretCommand } from "../../../config/problems/secretFixes";
-import { features as allFeatures } from "../../../features";
+import { features as allFeatures } from "../../../platform/features";
 import { type Check, type CheckContext, ok, problem } from "../checks/check";
 import { hasDeployedCluster } from "./deployedCluster";
 

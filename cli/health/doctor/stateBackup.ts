@@ -1,4 +1,4 @@
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import { sheetProblem } from "../../backups/sheet/record";
 import { positionOf } from "../../backups/state/descent";
 import {

@@ -1,5 +1,5 @@
 import { changeCommand } from "../../../config/problems/fix";
-import { isOlder, minorOf } from "../../../config/base/versions";
+import { isOlder, minorOf } from "../../../base/versions";
 import {
   endOfKubernetesSupport,
   newestTalos,

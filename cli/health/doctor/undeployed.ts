@@ -1,5 +1,5 @@
-import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
-import type { ObjectName } from "../../../config/model/features/plan";
+import type { KubernetesObject } from "../../../base/kubernetes/kinds/live";
+import type { ObjectName } from "../../../config/model/plans/plan";
 import { UnavailableError } from "../../base/unavailableError";
 import { nameOf, namespaceOf } from "../../stack/cluster/objects";
 import type { CheckContext } from "../checks/check";

@@ -1,11 +1,7 @@
 import { topologyOf } from "../../../config/model/nodes/topology";
-import {
-  engineAdvisory,
-  oldestEngine,
-  oldestSafeEngine,
-} from "../../../config/base/pulumi/engineVersion";
-import { projectDirectory } from "../../../config/base/root";
-import { isOlder, minorDistance, supportedNode, versionIn } from "../../../config/base/versions";
+import { engineAdvisory, oldestEngine, oldestSafeEngine } from "../../../base/pulumi/engineVersion";
+import { projectDirectory } from "../../../base/root";
+import { isOlder, minorDistance, supportedNode, versionIn } from "../../../base/versions";
 import { previousTalos } from "../../../catalog/talosVersions";
 import { requiredTalosctl } from "../../base/tools/clusterTools";
 import { pathCommand } from "../../base/tools/ensureTools";

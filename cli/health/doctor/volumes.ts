@@ -1,6 +1,6 @@
-import type { JsonObject } from "../../../config/base/json";
-import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
-import { messageOf } from "../../../config/base/messageOf";
+import type { JsonObject } from "../../../base/json";
+import type { PersistentVolume } from "../../../base/kubernetes/kinds/builtIn";
+import { messageOf } from "../../../base/messageOf";
 import { csiGuestId, proxmoxHosts } from "../../../config/model/nodes/proxmoxHosts";
 import { hasAccountAt, topologyOf } from "../../../config/model/nodes/topology";
 import { UnavailableError } from "../../base/unavailableError";

@@ -1,12 +1,7 @@
-import type {
-  Node,
-  PersistentVolume,
-  Pod,
-  Selector,
-} from "../../../config/base/kubernetes/kinds/builtIn";
-import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
-import { sum } from "../../../config/base/sum";
-import { parseQuantity } from "../../../config/base/quantity";
+import type { Node, PersistentVolume, Pod, Selector } from "../../../base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../base/kubernetes/kinds/live";
+import { sum } from "../../../base/sum";
+import { parseQuantity } from "../../../base/quantity";
 import { podRequest } from "../../../policies/read/capacity";
 import {
   eligibleNodes,
@@ -14,7 +9,7 @@ import {
   required,
   schedulerView,
   toleratedNodes,
-} from "../../../config/base/scheduling";
+} from "../../../base/scheduling";
 import { claimNamesOf, namespaceOf, phaseOf } from "../../stack/cluster/objects";
 
 /** Whether a label selector matches an object. */

@@ -1,14 +1,9 @@
 import { charts } from "../../../catalog";
-import type { Connection } from "../../../components/kubernetes/connection";
-import { containerStatuses } from "../../../components/kubernetes/imagePulls";
-import { objectsAt } from "../../../config/base/json";
-import type {
-  ContainerStatus,
-  Event,
-  Pod,
-  Secret,
-} from "../../../config/base/kubernetes/kinds/builtIn";
-import type { Condition } from "../../../config/base/kubernetes/kinds/live";
+import type { Connection } from "../../../components/shared/kubernetes/connection";
+import { containerStatuses } from "../../../components/shared/kubernetes/imagePulls";
+import { objectsAt } from "../../../base/json";
+import type { ContainerStatus, Event, Pod, Secret } from "../../../base/kubernetes/kinds/builtIn";
+import type { Condition } from "../../../base/kubernetes/kinds/live";
 import { nameOf, namespaceOf, qualifiedName, uidOf } from "../../stack/cluster/objects";
 import { safeLogLine, safeMessage, secretForms, tellingLines } from "./podText";
 

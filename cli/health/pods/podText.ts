@@ -1,7 +1,7 @@
-import { templateText } from "../../../config/base/json";
-import type { Secret } from "../../../config/base/kubernetes/kinds/builtIn";
+import { templateText } from "../../../base/json";
+import type { Secret } from "../../../base/kubernetes/kinds/builtIn";
 import { printable, withoutControls } from "../../base/terminal/printable";
-import { maskedSecret } from "../../../config/base/pulumi/engineValues";
+import { maskedSecret } from "../../../base/pulumi/engineValues";
 
 /* Logs and status messages are written by other people's programs, and can contain secrets. */
 

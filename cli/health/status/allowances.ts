@@ -1,8 +1,8 @@
-import { defaultStorageClass } from "../../../components/platform/defaultStorageClass";
-import type { Event } from "../../../config/base/kubernetes/kinds/builtIn";
-import type { PostgresCluster } from "../../../config/base/kubernetes/kinds/cloudNativePg";
-import { databaseLabel } from "../../../config/model/cluster/claimBackups";
-import { allowancesOf } from "../../../config/model/apps/allowances";
+import { defaultStorageClass } from "../../../components/hybridCluster/services/defaultStorageClass";
+import type { Event } from "../../../base/kubernetes/kinds/builtIn";
+import type { PostgresCluster } from "../../../base/kubernetes/kinds/cloudNativePg";
+import { databaseLabel } from "../../../platform/backups/model/claimBackups";
+import { allowancesOf } from "../../../platform/apps/model/allowances";
 import { allowanceLabel } from "../../../config/model/storage/allowanceQuota";
 import {
   allowanceKey,

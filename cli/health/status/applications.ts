@@ -1,18 +1,18 @@
-import type { CronJob, Job, PodTemplate } from "../../../config/base/kubernetes/kinds/builtIn";
-import type { App, ResolvedApp } from "../../../config/model/apps/app";
-import { type CopyMark, copyMarkOf, unfinishedJob } from "../../../config/deployed/apps/copyMark";
-import { externalProxy, isExternal, podLabelsOf } from "../../../config/model/apps/external";
-import { lanNodesOf, lanPagesOf } from "../../../config/model/apps/lanAddress";
+import type { CronJob, Job, PodTemplate } from "../../../base/kubernetes/kinds/builtIn";
+import type { App, ResolvedApp } from "../../../platform/apps/model/app";
+import { type CopyMark, copyMarkOf, unfinishedJob } from "../../../platform/apps/deployed/copyMark";
+import { externalProxy, isExternal, podLabelsOf } from "../../../platform/apps/model/external";
+import { lanNodesOf, lanPagesOf } from "../../../platform/apps/model/lanAddress";
 import {
   isStopped,
   restoringAnnotation,
   stoppedAnnotation,
-} from "../../../config/model/apps/stopped";
-import { keptRelease } from "../../../config/model/images/updatePath";
-import { imageVersion, versionOf } from "../../../config/model/images/version";
-import { isHomeOnly } from "../../../config/model/network/homeAccess";
-import { entryOf } from "../../../config/model/apps/readyMadeSettings";
-import { knativeServiceName, scalesToZero } from "../../../config/model/apps/scaleToZero";
+} from "../../../platform/apps/model/stopped";
+import { keptRelease } from "../../../platform/apps/images/updatePath";
+import { imageVersion, versionOf } from "../../../platform/apps/images/version";
+import { isHomeOnly } from "../../../config/model/network/appAccess";
+import { entryOf } from "../../../platform/apps/model/readyMadeSettings";
+import { knativeServiceName, scalesToZero } from "../../../platform/apps/model/scaleToZero";
 import {
   annotationOf,
   conditionOf,

@@ -1,6 +1,6 @@
-import { maintenanceName } from "../../../config/model/backups/server";
+import { maintenanceName } from "../../../platform/backups/model/server";
 import { backupNamespace } from "../../../config/model/backups/volumeServers";
-import { retentionJob } from "../../../features/postgres/databases";
+import { retentionJob } from "../../../platform/features/postgres/databases";
 import { ageText } from "../../base/terminal/amounts";
 import { nameOf } from "../../stack/cluster/objects";
 import {

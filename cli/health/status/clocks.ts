@@ -1,5 +1,5 @@
-import { isReady } from "../../../components/kubernetes/readiness";
-import type { Lease, Node } from "../../../config/base/kubernetes/kinds/builtIn";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
+import type { Lease, Node } from "../../../base/kubernetes/kinds/builtIn";
 import { findNamed, labelOf, nameOf } from "../../stack/cluster/objects";
 
 /** A kubelet and an API server renew their Lease every 10 seconds, and a node is ready for 50 more. */

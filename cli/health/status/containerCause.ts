@@ -1,11 +1,11 @@
-import { containersOf, containerStatuses } from "../../../components/kubernetes/imagePulls";
+import { containersOf, containerStatuses } from "../../../components/shared/kubernetes/imagePulls";
 import type {
   Container,
   ContainerStatus,
   ContainerTermination,
   Pod,
-} from "../../../config/base/kubernetes/kinds/builtIn";
-import { defaults } from "../../../config/model/apps/app";
+} from "../../../base/kubernetes/kinds/builtIn";
+import { defaults } from "../../../platform/apps/model/app";
 import { savedNameIn } from "../../../config/model/storage/sharedVolume";
 import { ageText } from "../../base/terminal/amounts";
 import {

@@ -1,6 +1,6 @@
-import type { Event } from "../../../config/base/kubernetes/kinds/builtIn";
-import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
-import type { App } from "../../../config/model/apps/app";
+import type { Event } from "../../../base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../base/kubernetes/kinds/live";
+import type { App } from "../../../platform/apps/model/app";
 import { ageText } from "../../base/terminal/amounts";
 import { namespaceOf, newestBy, uidOf } from "../../stack/cluster/objects";
 import type { Wanted } from "../../stack/wantedSettings";

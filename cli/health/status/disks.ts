@@ -1,14 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { charts } from "../../../catalog";
-import { isReady } from "../../../components/kubernetes/readiness";
-import type {
-  Node,
-  PersistentVolumeClaim,
-  Pod,
-} from "../../../config/base/kubernetes/kinds/builtIn";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
+import type { Node, PersistentVolumeClaim, Pod } from "../../../base/kubernetes/kinds/builtIn";
 import { shareName } from "../../../config/model/storage/machineShares";
 import { type Exports, machineSharesOf } from "../../../config/model/storage/shares";
-import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../base/json";
 import { machineStorageClass } from "../../../config/model/storage/volumeClasses";
 import { savedClaimName } from "../../../config/model/storage/sharedVolume";
 import { labelOf, nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";

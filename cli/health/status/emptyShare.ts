@@ -1,5 +1,5 @@
-import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
-import { emptySharesOf } from "../../../config/model/apps/shareChecks";
+import type { Pod } from "../../../base/kubernetes/kinds/builtIn";
+import { emptySharesOf } from "../../../platform/apps/model/shareChecks";
 import { exportsOf, placeOf } from "../../../config/model/storage/shares";
 import { savedClaimName } from "../../../config/model/storage/sharedVolume";
 import { namespaceOf } from "../../stack/cluster/objects";

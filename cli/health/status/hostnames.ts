@@ -1,7 +1,7 @@
-import { isReady } from "../../../components/kubernetes/readiness";
-import type { Certificate } from "../../../config/base/kubernetes/kinds/certManager";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
+import type { Certificate } from "../../../base/kubernetes/kinds/certManager";
 import { gatewayNamespace } from "../../../config/model/network/gatewayListeners";
-import { homeNamespace } from "../../../config/model/network/homeAccess";
+import { homeNamespace } from "../../../config/model/network/appAccess";
 import { gatewayRecord } from "../../../config/model/cluster/hostnames";
 import { managedZones } from "../../../config/model/dns/managedZones";
 import { isWithin } from "../../../config/sections/values/dnsNames";

@@ -1,6 +1,6 @@
 import { shareName } from "../../../config/model/storage/machineShares";
 import { machineSharesOf } from "../../../config/model/storage/shares";
-import { resolvedAppsOf } from "../../../config/model/apps/resolved";
+import { resolvedAppsOf } from "../../../platform/apps/model/resolved";
 import { coreNamespaces, namespaceOwners } from "../../../config/model/cluster/installedParts";
 import { judgeEntry, judgeNamespace } from "./applications";
 import { afterRestore, type StatusContext } from "./context";

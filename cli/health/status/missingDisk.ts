@@ -1,6 +1,6 @@
 import { charts } from "../../../catalog";
-import { isReady } from "../../../components/kubernetes/readiness";
-import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
+import type { Pod } from "../../../base/kubernetes/kinds/builtIn";
 import { machineSharesOf } from "../../../config/model/storage/shares";
 import { isOwnMachine } from "../../../config/model/nodes/topology";
 import { machineVolumesDirectory } from "../../../config/model/storage/volumeClasses";

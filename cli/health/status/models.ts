@@ -3,10 +3,10 @@ import {
   inferenceNamespace as namespace,
   listedName,
   modelAnnotation,
-} from "../../../components/inference/names";
-import { isReady } from "../../../components/kubernetes/readiness";
-import type { ContainerStatus, Job, Pod } from "../../../config/base/kubernetes/kinds/builtIn";
-import { messageOf } from "../../../config/base/messageOf";
+} from "../../../components/gpuInference/names";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
+import type { ContainerStatus, Job, Pod } from "../../../base/kubernetes/kinds/builtIn";
+import { messageOf } from "../../../base/messageOf";
 import * as objects from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
 import { jobCause } from "./applications";
@@ -62,7 +62,7 @@ function problemOf(context: StatusContext, name: string, isAbsent: boolean): Pro
   return limited(cluster, { ...wait, state: "pending" }, since, "degraded", daySeconds);
 }
 
-/** Adds the models and the GPU, which components/inference/serve.sh reports in the log of the server. */
+/** Adds the models and the GPU, which components/gpuInference/serve.sh reports in the log of the server. */
 export async function withModels(
   api: ClusterReader,
   context: StatusContext,

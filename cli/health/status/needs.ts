@@ -1,16 +1,16 @@
-import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
-import type { HttpRoute } from "../../../config/base/kubernetes/kinds/gatewayApi";
-import type { Condition, KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
-import type { App } from "../../../config/model/apps/app";
-import { serviceOf } from "../../../config/model/apps/external";
+import type { Pod } from "../../../base/kubernetes/kinds/builtIn";
+import type { HttpRoute } from "../../../base/kubernetes/kinds/gatewayApi";
+import type { Condition, KubernetesObject } from "../../../base/kubernetes/kinds/live";
+import type { App } from "../../../platform/apps/model/app";
+import { serviceOf } from "../../../platform/apps/model/external";
 import { portsOf, publishedPortsOf } from "../../../config/model/network/ports";
 import {
   gatewayName,
   gatewayNamespace,
   terminatesTls,
 } from "../../../config/model/network/gatewayListeners";
-import { isHomeOnly } from "../../../config/model/network/homeAccess";
-import { scalesToZero } from "../../../config/model/apps/scaleToZero";
+import { isHomeOnly } from "../../../config/model/network/appAccess";
+import { scalesToZero } from "../../../platform/apps/model/scaleToZero";
 import {
   claimNamesOf,
   conditionOf,

@@ -1,8 +1,8 @@
-import { isReady } from "../../../components/kubernetes/readiness";
-import type { Node } from "../../../config/base/kubernetes/kinds/builtIn";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
+import type { Node } from "../../../base/kubernetes/kinds/builtIn";
 import { isOwnMachine } from "../../../config/model/nodes/topology";
 import type { NodeSettings } from "../../../config/sections/settings";
-import { siteLabelKey } from "../../../config/base/kubernetes/siteLabel";
+import { siteLabelKey } from "../../../config/names/siteLabel";
 import {
   conditionOf,
   createdAt,

@@ -1,13 +1,13 @@
-import { isReady } from "../../../components/kubernetes/readiness";
-import type { PostgresCluster } from "../../../config/base/kubernetes/kinds/cloudNativePg";
-import { isExternal } from "../../../config/model/apps/external";
-import { resolvedAppsOf } from "../../../config/model/apps/resolved";
-import { inventoryOf } from "../../../config/model/backups/inventory";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
+import type { PostgresCluster } from "../../../base/kubernetes/kinds/cloudNativePg";
+import { isExternal } from "../../../platform/apps/model/external";
+import { resolvedAppsOf } from "../../../platform/apps/model/resolved";
+import { inventoryOf } from "../../../platform/backups/model/inventory";
 import {
   isTemporaryCluster,
   namespace as databaseNamespace,
   scratchName,
-} from "../../../features/postgres/databases";
+} from "../../../platform/features/postgres/databases";
 import { scratchClaim, testRecordName, testsIn } from "../../backups/data/testRecord";
 import { ageText } from "../../base/terminal/amounts";
 import {

@@ -2,18 +2,18 @@ import type {
   PostgresDatabase,
   PostgresRole,
   ScheduledBackup,
-} from "../../../config/base/kubernetes/kinds/cloudNativePg";
-import type { ExpansionTemplate } from "../../../config/base/kubernetes/kinds/gatekeeper";
+} from "../../../base/kubernetes/kinds/cloudNativePg";
+import type { ExpansionTemplate } from "../../../base/kubernetes/kinds/gatekeeper";
 import type {
   Condition,
   KubernetesObject,
   ObjectWithConditions,
-} from "../../../config/base/kubernetes/kinds/live";
-import type { PowerDnsObject } from "../../../config/base/kubernetes/kinds/powerDnsOperator";
-import type { TalosServiceAccount } from "../../../config/base/kubernetes/kinds/talos";
-import { resolvedAppsOf } from "../../../config/model/apps/resolved";
+} from "../../../base/kubernetes/kinds/live";
+import type { PowerDnsObject } from "../../../base/kubernetes/kinds/powerDnsOperator";
+import type { TalosServiceAccount } from "../../../base/kubernetes/kinds/talos";
+import { resolvedAppsOf } from "../../../platform/apps/model/resolved";
 import { gatewayNamespace } from "../../../config/model/network/gatewayListeners";
-import { homeNamespace } from "../../../config/model/network/homeAccess";
+import { homeNamespace } from "../../../config/model/network/appAccess";
 import { conditionOf, nameOf, namespaceOf } from "../../stack/cluster/objects";
 import type { StatusContext } from "./context";
 

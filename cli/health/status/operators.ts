@@ -1,10 +1,10 @@
-import { dnsNamespace } from "../../../components/dns/names";
-import { ApiError, isNotFound } from "../../../components/kubernetes/connection";
-import { isReady } from "../../../components/kubernetes/readiness";
-import { objectsAt } from "../../../config/base/json";
-import type { ApiGroup } from "../../../config/base/kubernetes/kinds/builtIn";
-import type { ExternalSecret } from "../../../config/base/kubernetes/kinds/externalSecrets";
-import type { Condition, KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
+import { dnsNamespace } from "../../../components/galeraDns/names";
+import { ApiError, isNotFound } from "../../../components/shared/kubernetes/connection";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
+import { objectsAt } from "../../../base/json";
+import type { ApiGroup } from "../../../base/kubernetes/kinds/builtIn";
+import type { ExternalSecret } from "../../../base/kubernetes/kinds/externalSecrets";
+import type { Condition, KubernetesObject } from "../../../base/kubernetes/kinds/live";
 import { createdAt, isDeleted, nameOf, namespaceOf } from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
 import { galeraLacksPod } from "./components/galera";

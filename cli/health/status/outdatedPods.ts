@@ -1,12 +1,12 @@
 import { charts } from "../../../catalog";
-import { ApiError } from "../../../components/kubernetes/connection";
-import { isReady } from "../../../components/kubernetes/readiness";
-import { objectsAt, valueAt } from "../../../config/base/json";
-import { fieldManager } from "../../../config/base/kubernetes/fieldManager";
-import type { ManagedFieldsEntry, Pod } from "../../../config/base/kubernetes/kinds/builtIn";
-import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
-import { isExternal } from "../../../config/model/apps/external";
-import { resolvedAppsOf } from "../../../config/model/apps/resolved";
+import { ApiError } from "../../../components/shared/kubernetes/connection";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
+import { objectsAt, valueAt } from "../../../base/json";
+import { fieldManager } from "../../../base/kubernetes/fieldManager";
+import type { ManagedFieldsEntry, Pod } from "../../../base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../base/kubernetes/kinds/live";
+import { isExternal } from "../../../platform/apps/model/external";
+import { resolvedAppsOf } from "../../../platform/apps/model/resolved";
 import { ageText } from "../../base/terminal/amounts";
 import {
   annotationOf,

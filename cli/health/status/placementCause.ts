@@ -1,11 +1,7 @@
-import { isReady } from "../../../components/kubernetes/readiness";
-import type {
-  Node,
-  PersistentVolumeClaim,
-  Pod,
-} from "../../../config/base/kubernetes/kinds/builtIn";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
+import type { Node, PersistentVolumeClaim, Pod } from "../../../base/kubernetes/kinds/builtIn";
 import { deviceDomain, gpuLabelKey } from "../../../config/model/nodes/labels";
-import { datastoreOfClass } from "../../../config/model/cluster/claims";
+import { datastoreOfClass } from "../../../platform/settings/claims";
 import { hasVendor } from "../../../config/model/nodes/topology";
 import {
   claimNamesOf,

@@ -1,5 +1,5 @@
-import { imageNameOf } from "../../../config/model/images/imageName";
-import { imageVersion } from "../../../config/model/images/version";
+import { imageNameOf } from "../../../platform/apps/images/imageName";
+import { imageVersion } from "../../../platform/apps/images/version";
 import { annotationOf, labelOf } from "../../stack/cluster/objects";
 import { componentProblems } from "./components";
 import { etcdProblems, kubernetesRow } from "./components/etcd";

@@ -1,14 +1,14 @@
 import { charts } from "../../../catalog";
 import { machineVolumes } from "../../../catalog/localPath";
-import { apiName, dnsNamespace, galeraName } from "../../../components/dns/names";
-import { proxyName, resolverName } from "../../../components/home/names";
-import { inferenceName, inferenceNamespace } from "../../../components/inference/names";
-import { backupSites, serverName } from "../../../config/model/backups/server";
+import { apiName, dnsNamespace, galeraName } from "../../../components/galeraDns/names";
+import { proxyName, resolverName } from "../../../platform/homeAccess/components/names";
+import { inferenceName, inferenceNamespace } from "../../../components/gpuInference/names";
+import { backupSites, serverName } from "../../../platform/backups/model/server";
 import { backupNamespace } from "../../../config/model/backups/volumeServers";
-import type { PlannedObject } from "../../../config/base/kubernetes/object";
-import type { Deployment, StatefulSet } from "../../../config/base/kubernetes/kinds/builtIn";
-import { objectsOf } from "../../../config/model/features/planObjects";
-import { homeAccessPods, homeNamespace } from "../../../config/model/network/homeAccess";
+import type { PlannedObject } from "../../../base/kubernetes/object";
+import type { Deployment, StatefulSet } from "../../../base/kubernetes/kinds/builtIn";
+import { objectsOf } from "../../../config/model/plans/planObjects";
+import { homeAccessPods, homeNamespace } from "../../../config/model/network/appAccess";
 import {
   type InstalledRelease,
   installedParts,

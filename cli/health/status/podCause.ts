@@ -1,5 +1,5 @@
-import { isReady } from "../../../components/kubernetes/readiness";
-import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
+import type { Pod } from "../../../base/kubernetes/kinds/builtIn";
 import {
   claimNamesOf,
   conditionOf,

@@ -1,4 +1,4 @@
-import { ApiError, UnreachableError } from "../../../components/kubernetes/connection";
+import { ApiError, UnreachableError } from "../../../components/shared/kubernetes/connection";
 import { Progress } from "../../base/terminal/progress";
 import type { Terminal } from "../../base/terminal/terminal";
 import { UnavailableError } from "../../base/unavailableError";

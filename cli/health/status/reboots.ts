@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { apiEndpointNodes } from "../../../components/certificates/administratorFiles";
-import type { ClientCredentials } from "../../../components/certificates/clientCertificate";
-import { isReady } from "../../../components/kubernetes/readiness";
-import { versionIn } from "../../../config/base/versions";
+import { apiEndpointNodes } from "../../../components/shared/certificates/administratorFiles";
+import type { ClientCredentials } from "../../../components/shared/certificates/clientCertificate";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
+import { versionIn } from "../../../base/versions";
 import { needsGpuConsent } from "../../../config/model/nodes/labels";
 import type { NodeSettings } from "../../../config/sections/settings";
 import { filesFor } from "../../stack/cluster/credentialFiles";

@@ -1,12 +1,12 @@
-import { containersOf, containerStatuses } from "../../../components/kubernetes/imagePulls";
+import { containersOf, containerStatuses } from "../../../components/shared/kubernetes/imagePulls";
 import type {
   Container,
   ContainerStatus,
   Pod,
   PodTemplate,
   Volume,
-} from "../../../config/base/kubernetes/kinds/builtIn";
-import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
+} from "../../../base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../base/kubernetes/kinds/live";
 import { annotationOf } from "../../stack/cluster/objects";
 
 /* Which Secrets and ConfigMaps Reloader watches for a workload, and which containers read them. */

@@ -1,4 +1,4 @@
-import { recordName } from "../../../config/base/pulumi/restoreRun";
+import { recordName } from "../../../config/run/restoreRun";
 import { steps } from "../../backups/loss/record";
 import { findNamed } from "../../stack/cluster/objects";
 import type { Wanted } from "../../stack/wantedSettings";

@@ -1,7 +1,7 @@
-import { volumeName } from "../../../config/model/apps/names";
+import { volumeName } from "../../../platform/apps/model/names";
 import { vendorOf } from "../../../config/model/nodes/topology";
 import { savedNameIn } from "../../../config/model/storage/sharedVolume";
-import { namespace as databaseNamespace } from "../../../features/postgres/databases";
+import { namespace as databaseNamespace } from "../../../platform/features/postgres/databases";
 import { findNamed } from "../../stack/cluster/objects";
 import { type StatusContext, up } from "./context";
 import type { DiskUse } from "./disks";

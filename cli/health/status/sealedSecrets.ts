@@ -1,4 +1,4 @@
-import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
+import type { KubernetesObject } from "../../../base/kubernetes/kinds/live";
 import { nameOf, namespaceOf } from "../../stack/cluster/objects";
 import type { Note, ObjectStatus, Problem } from "./report";
 

@@ -1,9 +1,9 @@
-import { isReady } from "../../../components/kubernetes/readiness";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
 import { servicesMountOf } from "../../../components/vault/external";
 import { flavors } from "../../../components/vault/flavors";
-import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
-import type { App } from "../../../config/model/apps/app";
-import { secretsOf } from "../../../config/model/apps/secrets";
+import type { Pod } from "../../../base/kubernetes/kinds/builtIn";
+import type { App } from "../../../platform/apps/model/app";
+import { secretsOf } from "../../../platform/apps/model/secrets";
 import { findNamed, namespaceOf } from "../../stack/cluster/objects";
 import { selects } from "../pods/podFit";
 import { recreate, type StatusContext } from "./context";

@@ -1,5 +1,5 @@
 import { vaultNamespace } from "../../../components/vault/names";
-import type { Job } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { Job } from "../../../base/kubernetes/kinds/builtIn";
 import {
   annotationOf,
   conditionOf,

@@ -1,4 +1,4 @@
-import { ApiError, isNotFound } from "../../../components/kubernetes/connection";
+import { ApiError, isNotFound } from "../../../components/shared/kubernetes/connection";
 import type {
   ConfigMap,
   CronJob,
@@ -14,25 +14,21 @@ import type {
   Pod,
   Service,
   StatefulSet,
-} from "../../../config/base/kubernetes/kinds/builtIn";
-import type { Certificate, Challenge } from "../../../config/base/kubernetes/kinds/certManager";
+} from "../../../base/kubernetes/kinds/builtIn";
+import type { Certificate, Challenge } from "../../../base/kubernetes/kinds/certManager";
 import type {
   PostgresCluster,
   PostgresDatabase,
-} from "../../../config/base/kubernetes/kinds/cloudNativePg";
-import type { FluxObject } from "../../../config/base/kubernetes/kinds/flux";
-import type {
-  Gateway,
-  GatewayClass,
-  HttpRoute,
-} from "../../../config/base/kubernetes/kinds/gatewayApi";
-import type { KnativeService } from "../../../config/base/kubernetes/kinds/knative";
-import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
-import { recordName, recordNamespace } from "../../../config/base/pulumi/restoreRun";
+} from "../../../base/kubernetes/kinds/cloudNativePg";
+import type { FluxObject } from "../../../base/kubernetes/kinds/flux";
+import type { Gateway, GatewayClass, HttpRoute } from "../../../base/kubernetes/kinds/gatewayApi";
+import type { KnativeService } from "../../../base/kubernetes/kinds/knative";
+import type { KubernetesObject } from "../../../base/kubernetes/kinds/live";
+import { recordName, recordNamespace } from "../../../config/run/restoreRun";
 import { backupNamespace } from "../../../config/model/backups/volumeServers";
-import { type JsonObject, objectsAt } from "../../../config/base/json";
-import { tenantLabel } from "../../../config/base/kubernetes/tenantLabel";
-import { namespace as databaseNamespace } from "../../../features/postgres/databases";
+import { type JsonObject, objectsAt } from "../../../base/json";
+import { tenantLabel } from "../../../config/names/tenantLabel";
+import { namespace as databaseNamespace } from "../../../platform/features/postgres/databases";
 import { once } from "../../base/once";
 import { databasesPath, findNamed, labelOf, namespaceOf } from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";

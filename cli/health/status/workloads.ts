@@ -1,15 +1,15 @@
-import { isReady } from "../../../components/kubernetes/readiness";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
 import type {
   DaemonSet,
   Deployment,
   Pod,
   PodTemplate,
   StatefulSet,
-} from "../../../config/base/kubernetes/kinds/builtIn";
-import type { PostgresCluster } from "../../../config/base/kubernetes/kinds/cloudNativePg";
-import { uniqueBy } from "../../../config/base/uniqueBy";
-import { databaseLabel } from "../../../config/model/cluster/claimBackups";
-import { sum } from "../../../config/base/sum";
+} from "../../../base/kubernetes/kinds/builtIn";
+import type { PostgresCluster } from "../../../base/kubernetes/kinds/cloudNativePg";
+import { uniqueBy } from "../../../base/uniqueBy";
+import { databaseLabel } from "../../../platform/backups/model/claimBackups";
+import { sum } from "../../../base/sum";
 import {
   conditionOf,
   controllerOf,

@@ -1,4 +1,4 @@
-import type { Lease } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { Lease } from "../../../base/kubernetes/kinds/builtIn";
 import { gatewayName, gatewayNamespace } from "../../../config/model/network/gatewayListeners";
 
 import { nameOf } from "../../stack/cluster/objects";

@@ -1,5 +1,5 @@
-import { isReady } from "../../../components/kubernetes/readiness";
-import type { Certificate, Challenge } from "../../../config/base/kubernetes/kinds/certManager";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
+import type { Certificate, Challenge } from "../../../base/kubernetes/kinds/certManager";
 import { conditionOf, namespaceOf } from "../../stack/cluster/objects";
 
 /* What `status` and `verify` read of a Certificate of cert-manager. */

@@ -1,4 +1,4 @@
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import { type Finding, problem, unknown } from "../checks/check";
 
 /** The likely cause of a failure, and the next step. */

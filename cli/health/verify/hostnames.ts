@@ -1,9 +1,9 @@
-import type { Gateway, HttpRoute } from "../../../config/base/kubernetes/kinds/gatewayApi";
-import { isStopped } from "../../../config/model/apps/stopped";
+import type { Gateway, HttpRoute } from "../../../base/kubernetes/kinds/gatewayApi";
+import { isStopped } from "../../../platform/apps/model/stopped";
 import { covers, gatewayName, terminatesTls } from "../../../config/model/network/gatewayListeners";
-import { homeHostnames } from "../../../config/model/network/homeAccess";
+import { homeHostnames } from "../../../config/model/network/appAccess";
 import { gatewayNames } from "../../../config/model/cluster/hostnames";
-import { scalesToZero } from "../../../config/model/apps/scaleToZero";
+import { scalesToZero } from "../../../platform/apps/model/scaleToZero";
 import type { Settings } from "../../../config/sections/settings";
 
 export interface Hostname {

@@ -1,5 +1,5 @@
-import { authorityOf } from "../../../config/base/kubernetes/clusterIssuer";
-import { upstreamHeader } from "../../../config/base/kubernetes/upstreamHeader";
+import { authorityOf } from "../../../config/names/clusterIssuer";
+import { upstreamHeader } from "../../../platform/apps/model/upstreamHeader";
 import { hasSite } from "../../../config/model/nodes/topology";
 import { managedZones } from "../../../config/model/dns/managedZones";
 import { isWithin } from "../../../config/sections/values/dnsNames";

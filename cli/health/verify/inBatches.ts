@@ -1,4 +1,4 @@
-import { inParallel } from "../../../config/base/inParallel";
+import { inParallel } from "../../../base/inParallel";
 import type { Finding } from "../checks/check";
 
 /** A check can run kubectl, which takes 50 MiB. */

@@ -1,4 +1,4 @@
-import type { Node } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { Node } from "../../../base/kubernetes/kinds/builtIn";
 import { nameOf, nodeAddressOf } from "../../stack/cluster/objects";
 import type { Sandbox } from "./sandbox";
 

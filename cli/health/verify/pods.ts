@@ -1,7 +1,7 @@
 import { images } from "../../../catalog/images";
-import { unprivileged } from "../../../components/workloads/unprivileged";
-import { type JsonObject, mergeJson } from "../../../config/base/json";
-import type { ContainerStatus, Pod } from "../../../config/base/kubernetes/kinds/builtIn";
+import { unprivileged } from "../../../components/shared/workloads/unprivileged";
+import { type JsonObject, mergeJson } from "../../../base/json";
+import type { ContainerStatus, Pod } from "../../../base/kubernetes/kinds/builtIn";
 import { nameOf, phaseOf } from "../../stack/cluster/objects";
 import type { Diagnosis } from "./diagnosis";
 import { lifetimeSeconds, type NewObject, type Sandbox } from "./sandbox";

@@ -1,6 +1,6 @@
-import { isReady } from "../../../components/kubernetes/readiness";
-import type { Node, Service } from "../../../config/base/kubernetes/kinds/builtIn";
-import { messageOf } from "../../../config/base/messageOf";
+import { isReady } from "../../../components/shared/kubernetes/readiness";
+import type { Node, Service } from "../../../base/kubernetes/kinds/builtIn";
+import { messageOf } from "../../../base/messageOf";
 import type { NodeSettings } from "../../../config/sections/settings";
 import { findNamed, nodeAddressOf } from "../../stack/cluster/objects";
 import type { Finding } from "../checks/check";

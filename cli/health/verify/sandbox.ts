@@ -1,10 +1,10 @@
 import { randomBytes } from "node:crypto";
 import { Duplex, PassThrough } from "node:stream";
-import type { Call } from "../../../components/kubernetes/connection";
-import { readsSecretsLabel, sandboxLabel } from "../../../components/secrets/serviceSecret";
-import type { JsonObject } from "../../../config/base/json";
-import type { Event, OwnerReference } from "../../../config/base/kubernetes/kinds/builtIn";
-import { shellQuote } from "../../../config/base/shell";
+import type { Call } from "../../../components/shared/kubernetes/connection";
+import { readsSecretsLabel, sandboxLabel } from "../../../components/vault/secrets/serviceSecret";
+import type { JsonObject } from "../../../base/json";
+import type { Event, OwnerReference } from "../../../base/kubernetes/kinds/builtIn";
+import { shellQuote } from "../../../base/shell";
 import { NotYet, WaitTimeoutError } from "../../base/wait";
 import { createdAt, nameOf, newestBy, uidOf } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
-import type { ClientCredentials } from "../../../components/certificates/clientCertificate";
+import type { ClientCredentials } from "../../../components/shared/certificates/clientCertificate";
 import type { NodeSettings } from "../../../config/sections/settings";
 import { readTalosconfig } from "../../stack/cluster/talosconfig";
 import type { Finding } from "../checks/check";

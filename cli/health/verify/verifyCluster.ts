@@ -1,5 +1,5 @@
-import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
-import { messageOf } from "../../../config/base/messageOf";
+import type { PersistentVolume } from "../../../base/kubernetes/kinds/builtIn";
+import { messageOf } from "../../../base/messageOf";
 import { once } from "../../base/once";
 import { isOfServer } from "../../stack/cluster/apiServers";
 import type { ClusterWork } from "../../stack/cluster/application";

@@ -3,7 +3,7 @@ import { get, type IncomingMessage } from "node:http";
 import { isIP } from "node:net";
 import type { Duplex } from "node:stream";
 import { checkServerIdentity, connect, type TLSSocket } from "node:tls";
-import { upstreamHeader } from "../../../config/base/kubernetes/upstreamHeader";
+import { upstreamHeader } from "../../../platform/apps/model/upstreamHeader";
 import { printable } from "../../base/terminal/printable";
 import { codeOf } from "./diagnosis";
 

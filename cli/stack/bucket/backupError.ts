@@ -1,4 +1,4 @@
-import { FixableError, problemOfError } from "../../../config/base/fixableError";
+import { FixableError, problemOfError } from "../../../base/fixableError";
 
 /** A backup or restore failed. The message contains the reason and the fix. */
 export class BackupError extends FixableError {

@@ -1,16 +1,16 @@
 import { rootCertificates } from "node:tls";
 import { isDeepStrictEqual } from "node:util";
-import { bucketFolder, bucketVariables } from "../../../components/uploads/bucketUpload";
+import { bucketFolder, bucketVariables } from "../../../components/shared/uploads/bucketUpload";
 import {
   bucketRoot,
   encryptedRoot,
   encryptionVariables,
   passwordVariable,
-} from "../../../components/uploads/encryptedBucket";
+} from "../../../platform/backups/components/encryptedBucket";
 import type { BucketSettings } from "../../../config/sections/bucket";
 import { canonicalRoots } from "../../../config/model/network/trustedRoots";
-import { type Json, numberAt, objectsAt, textAt } from "../../../config/base/json";
-import type { RunResult } from "../../../config/base/processes";
+import { type Json, numberAt, objectsAt, textAt } from "../../../base/json";
+import type { RunResult } from "../../../base/processes";
 import type { RunProgram } from "../../base/machine";
 import { once } from "../../base/once";
 import { UnavailableError } from "../../base/unavailableError";

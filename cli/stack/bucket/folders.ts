@@ -1,8 +1,8 @@
 import { filledPrefix } from "../../../config/model/backups/destination";
 import { ownBuckets } from "../../../config/sections/backup";
-import { readParsedStack } from "../../../config/file/stackFile";
-import { textOrEmpty, valueAt } from "../../../config/base/values";
-import { features } from "../../../features";
+import { readParsedStack } from "../../../platform/stackFile/stackFile";
+import { textOrEmpty, valueAt } from "../../../base/values";
+import { features } from "../../../platform/features";
 
 export interface WrittenFolder {
   /** The path of the setting that only this kind of backup has. */

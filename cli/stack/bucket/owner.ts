@@ -1,6 +1,6 @@
 import { backupFolder, backupPrefix } from "../../../config/model/backups/destination";
 import type { BucketSettings } from "../../../config/sections/bucket";
-import { deriveKey } from "../../../config/base/secrets/derive";
+import { deriveKey } from "../../../base/secrets/derive";
 import { seedIn } from "../../../config/deployed/state/seed";
 import { UnavailableError } from "../../base/unavailableError";
 import type { StackContext } from "../context";

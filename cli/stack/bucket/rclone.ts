@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import type { RunResult } from "../../../config/base/processes";
-import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
+import type { RunResult } from "../../../base/processes";
+import { withTemporaryFolder } from "../../../base/temporaryFolder";
 import type { RunProgram } from "../../base/machine";
 import { maskSecrets } from "../../base/terminal/printable";
 

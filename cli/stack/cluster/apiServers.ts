@@ -1,8 +1,12 @@
 // @lazyImports
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ClusterAccess } from "../../../components/kubernetes/clusterAccess";
-import { ApiError, Connection, UnreachableError } from "../../../components/kubernetes/connection";
-import { clusterMarkPath } from "../../../config/base/kubernetes/clusterMark";
+import type { ClusterAccess } from "../../../components/shared/kubernetes/clusterAccess";
+import {
+  ApiError,
+  Connection,
+  UnreachableError,
+} from "../../../components/shared/kubernetes/connection";
+import { clusterMarkPath } from "../../../config/names/clusterMark";
 import { once } from "../../base/once";
 
 /** How long the API server that answered last is asked alone. */

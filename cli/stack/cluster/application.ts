@@ -1,5 +1,5 @@
-import { FixableError } from "../../../config/base/fixableError";
-import type { CronJob, Pod } from "../../../config/base/kubernetes/kinds/builtIn";
+import { FixableError } from "../../../base/fixableError";
+import type { CronJob, Pod } from "../../../base/kubernetes/kinds/builtIn";
 import type { StackContext } from "../context";
 
 /** What the work in a cluster needs. */

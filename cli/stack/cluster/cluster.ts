@@ -6,17 +6,11 @@ import {
   type Connection,
   ignoreNotFound,
   isNotFound,
-} from "../../../components/kubernetes/connection";
-import { fieldManager } from "../../../config/base/kubernetes/fieldManager";
-import {
-  type Json,
-  type JsonObject,
-  mergeJson,
-  objectAt,
-  objectsAt,
-} from "../../../config/base/json";
-import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
-import type { RunOptions, RunResult } from "../../../config/base/processes";
+} from "../../../components/shared/kubernetes/connection";
+import { fieldManager } from "../../../base/kubernetes/fieldManager";
+import { type Json, type JsonObject, mergeJson, objectAt, objectsAt } from "../../../base/json";
+import type { KubernetesObject } from "../../../base/kubernetes/kinds/live";
+import type { RunOptions, RunResult } from "../../../base/processes";
 import type { Needs } from "../../base/command/definition";
 import type { RunProgram } from "../../base/machine";
 import { NotYet, type Wait, WaitTimeoutError } from "../../base/wait";

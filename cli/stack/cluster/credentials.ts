@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import path from "node:path";
-import { administratorValidity } from "../../../components/certificates/validity";
-import { replaceFile } from "../../../config/base/replaceFile";
+import { administratorValidity } from "../../../components/shared/certificates/validity";
+import { replaceFile } from "../../../base/replaceFile";
 import type { StackContext } from "../context";
 import { createKeysFolder, privateMode } from "../keysFolder";
 import { credentialsFile } from "./credentialFiles";

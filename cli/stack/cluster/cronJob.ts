@@ -1,10 +1,5 @@
-import { backupLabel } from "../../../components/backup/names";
-import type {
-  Container,
-  CronJob,
-  Pod,
-  PodTemplate,
-} from "../../../config/base/kubernetes/kinds/builtIn";
+import { backupLabel } from "../../../platform/backups/components/names";
+import type { Container, CronJob, Pod, PodTemplate } from "../../../base/kubernetes/kinds/builtIn";
 import { nameOf } from "./objects";
 
 export const podOfCronJob = (cronJob: CronJob | undefined): PodTemplate =>

@@ -1,4 +1,4 @@
-import type { RunOptions, RunResult } from "../../../config/base/processes";
+import type { RunOptions, RunResult } from "../../../base/processes";
 import type { Cluster } from "./cluster";
 
 const incomplete = "the pod has not received its whole input";

@@ -2,15 +2,11 @@ import { z } from "zod";
 import {
   type AdministratorFiles,
   administratorFiles,
-} from "../../../components/certificates/administratorFiles";
-import type { ClientAuthorities } from "../../../components/certificates/credentials";
-import { FixableError } from "../../../config/base/fixableError";
-import {
-  type ExportedState,
-  type StateResource,
-  unwrapSecrets,
-} from "../../../config/base/pulumi/state";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+} from "../../../components/shared/certificates/administratorFiles";
+import type { ClientAuthorities } from "../../../components/shared/certificates/credentials";
+import { FixableError } from "../../../base/fixableError";
+import { type ExportedState, type StateResource, unwrapSecrets } from "../../../base/pulumi/state";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import type { NodeSettings, Settings } from "../../../config/sections/settings";
 
 /** A node of the stack file with its address in the state. */

@@ -2,8 +2,8 @@ import type {
   PersistentVolumeClaim,
   ResourceQuota,
   StorageClass,
-} from "../../../config/base/kubernetes/kinds/builtIn";
-import { parseQuantity } from "../../../config/base/quantity";
+} from "../../../base/kubernetes/kinds/builtIn";
+import { parseQuantity } from "../../../base/quantity";
 import { allowanceQuotaName } from "../../../config/model/storage/allowanceQuota";
 import { hetznerClassesOf, type NamespaceRoom } from "../../../config/model/storage/allowances";
 import { csiDrivers } from "../../../config/model/storage/volumeClasses";

@@ -1,18 +1,18 @@
 // @lazyImports
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { accessOfFiles } from "../../../components/kubernetes/clusterAccess";
-import { ApiError, type Connection } from "../../../components/kubernetes/connection";
-import { appendToError } from "../../../config/base/fixableError";
+import { accessOfFiles } from "../../../components/shared/kubernetes/clusterAccess";
+import { ApiError, type Connection } from "../../../components/shared/kubernetes/connection";
+import { appendToError } from "../../../base/fixableError";
 import {
   authorityConfigMap,
   clusterMark,
   clusterMarkPath,
   originOf,
-} from "../../../config/base/kubernetes/clusterMark";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
-import type { ConfigMap } from "../../../config/base/kubernetes/kinds/builtIn";
-import { readParsedStack, readStackFile } from "../../../config/file/stackFile";
+} from "../../../config/names/clusterMark";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../base/json";
+import type { ConfigMap } from "../../../base/kubernetes/kinds/builtIn";
+import { readParsedStack, readStackFile } from "../../../platform/stackFile/stackFile";
 import { UsageError } from "../../base/command/exitCodes";
 import type { StackContext } from "../context";
 import { labStack, stacksWithCluster } from "../selectStack";

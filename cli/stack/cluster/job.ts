@@ -1,7 +1,7 @@
-import { isNotFound } from "../../../components/kubernetes/connection";
-import { FixableError } from "../../../config/base/fixableError";
-import type { Job } from "../../../config/base/kubernetes/kinds/builtIn";
-import { messageOf } from "../../../config/base/messageOf";
+import { isNotFound } from "../../../components/shared/kubernetes/connection";
+import { FixableError } from "../../../base/fixableError";
+import type { Job } from "../../../base/kubernetes/kinds/builtIn";
+import { messageOf } from "../../../base/messageOf";
 import { isTransient } from "../../base/wait";
 import type { Application } from "./application";
 import { podOfCronJob } from "./cronJob";

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
-import { refusalCode } from "../../../components/backup/names";
-import type { Job, Pod, Volume } from "../../../config/base/kubernetes/kinds/builtIn";
+import { refusalCode } from "../../../platform/backups/components/names";
+import type { Job, Pod, Volume } from "../../../base/kubernetes/kinds/builtIn";
 import { checksumOf } from "../../base/files/checksum";
 import type { Application } from "./application";
 import { claimsOfCronJob, podOfCronJob } from "./cronJob";

@@ -1,4 +1,4 @@
-import type { CronJob } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { CronJob } from "../../../base/kubernetes/kinds/builtIn";
 
 /** What each kind of step states. */
 export interface JobOptions {

@@ -1,9 +1,9 @@
-import { apiEndpointNodes } from "../../../components/certificates/administratorFiles";
-import { kubeconfigOf } from "../../../components/certificates/kubeconfig";
-import type { ExportedState } from "../../../config/base/pulumi/state";
+import { apiEndpointNodes } from "../../../components/shared/certificates/administratorFiles";
+import { kubeconfigOf } from "../../../components/shared/certificates/kubeconfig";
+import type { ExportedState } from "../../../base/pulumi/state";
 import type { Settings } from "../../../config/sections/settings";
-import { kubeconfigUser } from "../../../features/login/kubernetes";
-import type { LoginSettings } from "../../../features/login/schema";
+import { kubeconfigUser } from "../../../platform/features/login/kubernetes";
+import type { LoginSettings } from "../../../platform/features/login/schema";
 import { clusterFromState } from "./fromState";
 
 export const loginFile = "kubeconfig-login";

@@ -1,4 +1,4 @@
-import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { Pod } from "../../../base/kubernetes/kinds/builtIn";
 import {
   appLabel,
   isAmong,
@@ -7,7 +7,7 @@ import {
   type Restarts,
   type RunningDatabase,
   runningDatabasesIn,
-} from "../../../config/deployed/apps/lostDatabases";
+} from "../../../platform/apps/deployed/lostDatabases";
 import type { StackContext } from "../context";
 import type { Cluster } from "./cluster";
 import { namespaceOf } from "./objects";

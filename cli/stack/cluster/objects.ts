@@ -1,4 +1,4 @@
-import { nameOf } from "../../../components/kubernetes/objectName";
+import { nameOf } from "../../../components/shared/kubernetes/objectName";
 import type {
   Node,
   OwnerReference,
@@ -9,18 +9,15 @@ import type {
   Secret,
   Selector,
   VolumeAttachment,
-} from "../../../config/base/kubernetes/kinds/builtIn";
+} from "../../../base/kubernetes/kinds/builtIn";
 import type {
   Condition,
   CustomObject,
   KubernetesObject,
   ObjectWithConditions,
-} from "../../../config/base/kubernetes/kinds/live";
-import {
-  tenantBackupClass,
-  tenantPriorityClass,
-} from "../../../config/base/kubernetes/tenantLabel";
-import { ownValue } from "../../../config/base/values";
+} from "../../../base/kubernetes/kinds/live";
+import { tenantBackupClass, tenantPriorityClass } from "../../../config/names/tenantLabel";
+import { ownValue } from "../../../base/values";
 
 /* The fields that many commands read. A missing text is "", because Kubernetes omits an empty one. */
 

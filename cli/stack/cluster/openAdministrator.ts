@@ -1,19 +1,22 @@
 import { rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { apiEndpointNodes } from "../../../components/certificates/administratorFiles";
-import { administratorCredentials, decoded } from "../../../components/certificates/credentials";
-import { probeApiServer } from "../../../components/gate/apiServer";
-import type { StatusClients } from "../../../components/gate/clusterStatus";
-import { listEtcdMembers } from "../../../components/gate/etcdMembers";
-import { kubeconfig } from "../../../components/certificates/kubeconfig";
-import { accessOfText } from "../../../components/kubernetes/clusterAccess";
-import { talosconfig } from "../../../components/certificates/talosconfig";
-import type { ExportedState, StateResource } from "../../../config/base/pulumi/state";
+import { apiEndpointNodes } from "../../../components/shared/certificates/administratorFiles";
+import {
+  administratorCredentials,
+  decoded,
+} from "../../../components/shared/certificates/credentials";
+import { probeApiServer } from "../../../components/talosNode/gate/apiServer";
+import type { StatusClients } from "../../../components/talosNode/gate/clusterStatus";
+import { listEtcdMembers } from "../../../components/talosNode/gate/etcdMembers";
+import { kubeconfig } from "../../../components/shared/certificates/kubeconfig";
+import { accessOfText } from "../../../components/shared/kubernetes/clusterAccess";
+import { talosconfig } from "../../../components/shared/certificates/talosconfig";
+import type { ExportedState, StateResource } from "../../../base/pulumi/state";
 import type { Settings } from "../../../config/sections/settings";
 import type { Route } from "./apiServers";
 import type { Cluster } from "./cluster";
 import { clusterFromState, type DeployedNode } from "./fromState";
-import { createTemporaryFolder } from "../../../config/base/temporaryFolder";
+import { createTemporaryFolder } from "../../../base/temporaryFolder";
 
 /** A deployed stack with credentials that are signed by the authorities in its state. */
 export interface Administrator {

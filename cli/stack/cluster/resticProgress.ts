@@ -1,4 +1,4 @@
-import { textAt, tryParseJson } from "../../../config/base/json";
+import { textAt, tryParseJson } from "../../../base/json";
 import { ageText, sizeText } from "../../base/terminal/amounts";
 
 /** How far a run of restic is. It counts the bytes that it has processed, also those that need no transfer. */

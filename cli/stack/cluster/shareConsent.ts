@@ -1,5 +1,5 @@
-import type { ConfigMap } from "../../../config/base/kubernetes/kinds/builtIn";
-import { type Consent, consentKey, shareCheckName } from "../../../config/model/apps/shareChecks";
+import type { ConfigMap } from "../../../base/kubernetes/kinds/builtIn";
+import { type Consent, consentKey, shareCheckName } from "../../../platform/apps/model/shareChecks";
 import type { Cluster } from "./cluster";
 
 /** Time for the pod to start. A consent that lasted would also cover the next loss. */

@@ -1,5 +1,5 @@
-import type { JsonObject } from "../../../config/base/json";
-import type { OwnerReference, StorageClass } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { JsonObject } from "../../../base/json";
+import type { OwnerReference, StorageClass } from "../../../base/kubernetes/kinds/builtIn";
 
 export const storageClassesPath = "/apis/storage.k8s.io/v1/storageclasses";
 

@@ -1,7 +1,7 @@
 import { parse } from "yaml";
-import type { ClientCredentials } from "../../../components/certificates/clientCertificate";
-import { decoded } from "../../../components/certificates/credentials";
-import { type Json, objectAt, templateText, textAt } from "../../../config/base/json";
+import type { ClientCredentials } from "../../../components/shared/certificates/clientCertificate";
+import { decoded } from "../../../components/shared/certificates/credentials";
+import { type Json, objectAt, templateText, textAt } from "../../../base/json";
 
 /** The credentials and the default nodes of the current context. */
 export function readTalosconfig(text: string): {

@@ -1,5 +1,5 @@
-import type { ClientCredentials } from "../../../components/certificates/clientCertificate";
-import type { BootState } from "../../../components/gate/bootState";
+import type { ClientCredentials } from "../../../components/shared/certificates/clientCertificate";
+import type { BootState } from "../../../components/talosNode/gate/bootState";
 import { changeNames } from "../../../config/model/nodes/bootSettings";
 import { flagObstacle } from "../../../config/model/nodes/etcdFlags";
 import { isVm } from "../../../config/model/nodes/topology";

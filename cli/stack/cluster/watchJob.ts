@@ -1,6 +1,6 @@
-import { containerStatuses } from "../../../components/kubernetes/imagePulls";
-import { objectAt } from "../../../config/base/json";
-import type { ContainerStatus, Job, Pod } from "../../../config/base/kubernetes/kinds/builtIn";
+import { containerStatuses } from "../../../components/shared/kubernetes/imagePulls";
+import { objectAt } from "../../../base/json";
+import type { ContainerStatus, Job, Pod } from "../../../base/kubernetes/kinds/builtIn";
 import { printable } from "../../base/terminal/printable";
 import { NotYet } from "../../base/wait";
 import type { Application } from "./application";

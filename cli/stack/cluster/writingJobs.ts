@@ -1,5 +1,5 @@
-import type { Job } from "../../../config/base/kubernetes/kinds/builtIn";
-import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
+import type { Job } from "../../../base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../base/kubernetes/kinds/live";
 import { targetsOfUnmarkedJob } from "../../../migrations/operations/unmarkedRestore";
 import type { Application } from "./application";
 import { annotationOf, hasCondition, nameOf } from "./objects";

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { FixableError } from "../../../config/base/fixableError";
-import { replaceFile } from "../../../config/base/replaceFile";
-import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
+import { FixableError } from "../../../base/fixableError";
+import { replaceFile } from "../../../base/replaceFile";
+import { withTemporaryFolder } from "../../../base/temporaryFolder";
 import { type Change, typeOption } from "../../../config/problems/fix";
 import { rewriteFile } from "../../base/files/newFile";
 import type { StackContext } from "../context";

@@ -1,10 +1,10 @@
-import { readyMadeEntries } from "../../../catalog/apps/entries";
-import type { ReadyMade } from "../../../catalog/apps/entry";
-import { repositoryOf } from "../../../config/model/images/imageName";
-import { releaseOf } from "../../../config/model/images/tags";
-import { tagPrefix } from "../../../config/model/images/version";
-import { factsOf } from "../../../config/model/apps/readyMadeSettings";
-import { tagOf } from "../../../config/base/versions";
+import { readyMadeEntries } from "../../../platform/readyMade/entries";
+import type { ReadyMade } from "../../../platform/readyMade/entry";
+import { repositoryOf } from "../../../platform/apps/images/imageName";
+import { releaseOf } from "../../../platform/apps/images/tags";
+import { tagPrefix } from "../../../platform/apps/images/version";
+import { factsOf } from "../../../platform/apps/model/readyMadeSettings";
+import { tagOf } from "../../../base/versions";
 
 /* The owner's `renovate.json`. Renovate does not read `node_modules`, so the file names the image of each entry. */
 

@@ -1,6 +1,6 @@
 import { generateKeyPair } from "node:crypto";
 import { promisify } from "node:util";
-import { sealingCertificateOf } from "../../../config/base/secrets/sealingCertificate";
+import { sealingCertificateOf } from "../../../base/secrets/sealingCertificate";
 import type { KeyMaker } from "../../base/machine";
 
 /** That of the keys that the controller of Sealed Secrets generates. */

@@ -9,11 +9,11 @@ import {
   type YAMLSeq,
 } from "yaml";
 import { fullKey } from "../../../config/file/configKeys";
-import { parseStackFile } from "../../../config/file/stackText";
+import { parseStackFile } from "../../../platform/stackFile/stackText";
 import type { ParsedStackFile } from "../../../platform/stackFile/parsedStackFile";
-import { isRecord, valueAt, valueAtPath } from "../../../config/base/values";
+import { isRecord, valueAt, valueAtPath } from "../../../base/values";
 import { parseYaml, type Path } from "../../../config/file/yamlText";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 
 /* Adds lines to the text of a stack file. A YAML library would format the owner's lines anew. */
 

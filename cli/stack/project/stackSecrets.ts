@@ -1,10 +1,10 @@
 import path from "node:path";
 import { ConfigError } from "../../../config/problems/configError";
-import { runPulumi } from "../../../config/base/pulumi/process";
-import { isEncrypted } from "../../../config/base/secrets/coreSecrets";
-import { readParsedStack } from "../../../config/file/stackFile";
+import { runPulumi } from "../../../base/pulumi/process";
+import { isEncrypted } from "../../../config/names/coreSecrets";
+import { readParsedStack } from "../../../platform/stackFile/stackFile";
 import type { ParsedStackFile } from "../../../platform/stackFile/parsedStackFile";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import type { StackContext } from "../context";
 import { editWithPulumi } from "./editWithPulumi";
 

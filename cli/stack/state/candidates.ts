@@ -1,5 +1,5 @@
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { maskedSecret, unknownValue } from "../../../config/base/pulumi/engineValues";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { maskedSecret, unknownValue } from "../../../base/pulumi/engineValues";
 
 /** The used part of a step of `pulumi preview --json`. Secrets are masked. */
 export interface PreviewStep {

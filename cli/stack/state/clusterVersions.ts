@@ -3,8 +3,8 @@ import {
   deployedVersions,
   versionKeys,
 } from "../../../config/deployed/state/versions";
-import { readParsedStack } from "../../../config/file/stackFile";
-import { valueAt } from "../../../config/base/values";
+import { readParsedStack } from "../../../platform/stackFile/stackFile";
+import { valueAt } from "../../../base/values";
 import { UnavailableError } from "../../base/unavailableError";
 import type { StackContext } from "../context";
 

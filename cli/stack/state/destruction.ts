@@ -1,6 +1,6 @@
 import { z } from "zod";
-import type { ExportedState, StateResource } from "../../../config/base/pulumi/state";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import type { ExportedState, StateResource } from "../../../base/pulumi/state";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { unfinishedDestruction } from "../../../config/deployed/state/destruction";
 import { withNewLine } from "./generation";
 import { withResources } from "./stateEdits";

@@ -1,4 +1,4 @@
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 
 /**
  * Whether the creation of a node's server or VM has failed halfway. Such a machine has no machine config and no

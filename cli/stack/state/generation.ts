@@ -1,5 +1,5 @@
-import type { ExportedState, StateResource } from "../../../config/base/pulumi/state";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import type { ExportedState, StateResource } from "../../../base/pulumi/state";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 
 /*
  * The generation of a state is the time `modified` of its root resource, in milliseconds. Pulumi sets that field only

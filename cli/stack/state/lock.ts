@@ -1,9 +1,9 @@
 import { rmSync } from "node:fs";
 import { hostname } from "node:os";
-import type { PulumiCli } from "../../../config/base/pulumi/cli";
-import type { ExportedState } from "../../../config/base/pulumi/state";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { processExists } from "../../../config/base/processes";
+import type { PulumiCli } from "../../../base/pulumi/cli";
+import type { ExportedState } from "../../../base/pulumi/state";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { processExists } from "../../../base/processes";
 import { tryRead, tryReadJson } from "../../base/files/tryRead";
 import { backendFiles } from "./backendFiles";
 import { RecoveryError } from "./engine";

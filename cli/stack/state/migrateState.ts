@@ -1,13 +1,13 @@
 import path from "node:path";
-import { FixableError } from "../../../config/base/fixableError";
-import { messageOf } from "../../../config/base/messageOf";
+import { FixableError } from "../../../base/fixableError";
+import { messageOf } from "../../../base/messageOf";
 import {
   type ExportedState,
   parseState,
   pendingOperations,
   type StateResource,
-} from "../../../config/base/pulumi/state";
-import { replaceFile } from "../../../config/base/replaceFile";
+} from "../../../base/pulumi/state";
+import { replaceFile } from "../../../base/replaceFile";
 import { dueChanges, dueSteps, titlesOf } from "../../../migrations/steps";
 import type { StackContext } from "../context";
 import { createPrivateFolder, privateMode } from "../keysFolder";

@@ -1,8 +1,8 @@
-import { type Json, objectAt, textAt } from "../../../config/base/json";
-import type { PersistentVolumeClaim } from "../../../config/base/kubernetes/kinds/builtIn";
-import { type StateResource, unwrapSecrets } from "../../../config/base/pulumi/state";
-import { isOwnMachineUrn, resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { nameOfUrn, typeOfUrn, typesOfUrn } from "../../../config/base/pulumi/urn";
+import { type Json, objectAt, textAt } from "../../../base/json";
+import type { PersistentVolumeClaim } from "../../../base/kubernetes/kinds/builtIn";
+import { type StateResource, unwrapSecrets } from "../../../base/pulumi/state";
+import { isOwnMachineUrn, resourceType } from "../../../base/pulumi/resourceTypes";
+import { nameOfUrn, typeOfUrn, typesOfUrn } from "../../../base/pulumi/urn";
 import type { Site } from "../../../config/sections/settings";
 
 /** With the options and links that a deletion must respect. */

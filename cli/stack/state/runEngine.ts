@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync } from "node:fs";
 import path from "node:path";
-import type { RunOptions, RunResult } from "../../../config/base/processes";
-import { runPulumi } from "../../../config/base/pulumi/process";
+import type { RunOptions, RunResult } from "../../../base/processes";
+import { runPulumi } from "../../../base/pulumi/process";
 import type { StackContext } from "../context";
 import { causeOf, EngineSteps } from "./engineOutput";
 

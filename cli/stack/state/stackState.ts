@@ -3,8 +3,8 @@ import {
   type StackInfo,
   type ReadState,
   stateReader,
-} from "../../../config/base/pulumi/cli";
-import { type ExportedState, outputsIn, withoutSecrets } from "../../../config/base/pulumi/state";
+} from "../../../base/pulumi/cli";
+import { type ExportedState, outputsIn, withoutSecrets } from "../../../base/pulumi/state";
 
 interface Remembered {
   encrypted?: Promise<ExportedState>;

@@ -1,5 +1,5 @@
-import type { PulumiCli } from "../../../config/base/pulumi/cli";
-import type { ExportedState, StateResource } from "../../../config/base/pulumi/state";
+import type { PulumiCli } from "../../../base/pulumi/cli";
+import type { ExportedState, StateResource } from "../../../base/pulumi/state";
 import { isPlaceholder, type PreviewStep } from "./candidates";
 
 /** Removes the placeholders of a preview and the internal `__defaults` of the provider. */

@@ -1,7 +1,7 @@
 import { defaultTalosFor, newestTalos, previousTalos } from "../../../catalog/talosVersions";
-import { textOrEmpty, valueAt } from "../../../config/base/values";
+import { textOrEmpty, valueAt } from "../../../base/values";
 import { deployedVersions } from "../../../config/deployed/state/versions";
-import { readParsedStack, readStackFile } from "../../../config/file/stackFile";
+import { readParsedStack, readStackFile } from "../../../platform/stackFile/stackFile";
 import { UnavailableError } from "../../base/unavailableError";
 import type { StackContext } from "../context";
 import { labStack, mayBeDeployed } from "../selectStack";

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { textAt } from "../../../config/base/json";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { textAt } from "../../../base/json";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import type { Site } from "../../../config/sections/settings";
 import { UnavailableError } from "../../base/unavailableError";
 import type { Administrator } from "../cluster/openAdministrator";

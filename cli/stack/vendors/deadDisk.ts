@@ -1,7 +1,7 @@
 import { type MachineShare, shareName } from "../../../config/model/storage/machineShares";
-import { appsIn } from "../../../config/model/apps/resolved";
-import { sharedDirectoriesOf } from "../../../config/model/storage/sharedDirectories";
-import { machineOfApp } from "../../../config/model/apps/volumeClasses";
+import { appsIn } from "../../../platform/apps/model/resolved";
+import { sharedDirectoriesOf } from "../../../platform/apps/model/sharedDirectories";
+import { machineOfApp } from "../../../platform/apps/model/volumeClasses";
 import type { Settings } from "../../../config/sections/settings";
 
 /* What `status`, `doctor` and `restore` print about a disk that a machine lacks. */

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { type Json, textAt } from "../../../config/base/json";
-import { isRecord } from "../../../config/base/values";
+import { type Json, textAt } from "../../../base/json";
+import { isRecord } from "../../../base/values";
 import { type HttpResponse, jsonBody, sendRequest } from "../../base/http/request";
 import { UnavailableError } from "../../base/unavailableError";
 import { requireSecret, type SecretSource } from "../secrets";

@@ -4,8 +4,8 @@ import {
   eraseCode,
   type Hardware,
   partitionOf,
-} from "../../../components/machines/own/hardware";
-import { volumesLabel } from "../../../components/machines/own/installation";
+} from "../../../components/talosNode/machines/own/hardware";
+import { volumesLabel } from "../../../components/talosNode/machines/own/installation";
 import { type MachineShare, placeIn } from "../../../config/model/storage/machineShares";
 import { diskName } from "../../../config/sections/machine";
 import type { MachineNode } from "../../../config/model/nodes/topology";

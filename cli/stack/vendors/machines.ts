@@ -1,17 +1,20 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { administratorCredentials, decoded } from "../../../components/certificates/credentials";
-import { listDirectory } from "../../../components/gate/machineState";
-import type { Hardware } from "../../../components/machines/own/hardware";
-import { resetLabels } from "../../../components/machines/own/installation";
-import { talosconfig } from "../../../components/certificates/talosconfig";
-import { objectAt, textAt } from "../../../config/base/json";
-import { messageOf } from "../../../config/base/messageOf";
+import {
+  administratorCredentials,
+  decoded,
+} from "../../../components/shared/certificates/credentials";
+import { listDirectory } from "../../../components/talosNode/gate/machineState";
+import type { Hardware } from "../../../components/talosNode/machines/own/hardware";
+import { resetLabels } from "../../../components/talosNode/machines/own/installation";
+import { talosconfig } from "../../../components/shared/certificates/talosconfig";
+import { objectAt, textAt } from "../../../base/json";
+import { messageOf } from "../../../base/messageOf";
 import type { MachineKeys } from "../../../config/deployed/state/nodes";
 import type { MachineNode } from "../../../config/model/nodes/topology";
 import { machineVolumesDirectory, volumesGiBOf } from "../../../config/model/storage/volumeClasses";
-import { isOwnMachineUrn, resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
+import { isOwnMachineUrn, resourceType } from "../../../base/pulumi/resourceTypes";
+import { withTemporaryFolder } from "../../../base/temporaryFolder";
 import { authoritiesIn } from "../cluster/fromState";
 import type { StackContext } from "../context";
 import { outputsOf, type Resource, resourceNameOf } from "../state/resources";

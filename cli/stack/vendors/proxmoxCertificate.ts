@@ -2,7 +2,7 @@ import type { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { isIP } from "node:net";
 import { connect } from "node:tls";
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import type { Change } from "../../../config/problems/fix";
 import { curlCommand, NoResponseError, trusting } from "../../base/http/request";
 import { UnavailableError } from "../../base/unavailableError";

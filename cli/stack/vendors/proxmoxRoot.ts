@@ -1,13 +1,13 @@
 import path from "node:path";
-import { textOrEmpty, valueAt } from "../../../config/base/values";
+import { textOrEmpty, valueAt } from "../../../base/values";
 import { withFilesBeside } from "../../../config/file/filesBeside";
-import { readParsedStack } from "../../../config/file/stackFile";
+import { readParsedStack } from "../../../platform/stackFile/stackFile";
 import {
   insecureVariables,
   rootsFile,
   writeRoots,
 } from "../../../config/model/network/providerTrust";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import type { StackContext } from "../context";
 
 type Place = Pick<StackContext, "directory" | "stack">;

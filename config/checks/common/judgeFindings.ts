@@ -1,5 +1,5 @@
-import type { ReadState } from "../../base/pulumi/cli";
-import { reportFact } from "../../base/pulumi/runFacts";
+import type { ReadState } from "../../../base/pulumi/cli";
+import { reportFact } from "../../run/runFacts";
 import { withoutDecrypted } from "../../problems/decrypted";
 import { type Exemption, isExpired, today } from "../../problems/exemption";
 import { isExemptible } from "../../problems/finding";

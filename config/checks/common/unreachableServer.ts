@@ -1,11 +1,11 @@
 import { isIPv4 } from "node:net";
 import { homeSiteOf } from "../../sections/absentKeys";
-import { contains } from "../../base/cidr";
+import { contains } from "../../../base/cidr";
 import { editFix } from "../../problems/fix";
 import { topologyOf } from "../../model/nodes/topology";
 import { formatValue, type Problem } from "../../problems/problem";
 import type { Site } from "../../sections/settings";
-import { privateNetworks } from "../../base/specialNetworks";
+import { privateNetworks } from "../../../base/specialNetworks";
 import { homeNodesOf, type PartialSettings } from "./check";
 
 /** Only the router of a home network resolves these. */

@@ -1,6 +1,6 @@
 import { changesFix, editFix, entryEditFix, removalFix } from "../../problems/fix";
 import { featureHostnames, listenerHostnames } from "../../model/network/gatewayListeners";
-import { publicHostnames } from "../../model/network/homeAccess";
+import { publicHostnames } from "../../model/network/appAccess";
 import { managedZones } from "../../model/dns/managedZones";
 import { isWithin } from "../../sections/values/dnsNames";
 import { parseZones } from "../../model/dns/parseZones";

@@ -1,9 +1,9 @@
 import ipaddr from "ipaddr.js";
 import { settingOf } from "../../sections/backup";
-import { contains } from "../../base/cidr";
+import { contains } from "../../../base/cidr";
 import { editFix, placeholder, settingFix } from "../../problems/fix";
 import { featureHostnames } from "../../model/network/gatewayListeners";
-import { publicHostnames } from "../../model/network/homeAccess";
+import { publicHostnames } from "../../model/network/appAccess";
 import { extendsCoreDns } from "../../model/cluster/ownNames";
 import { hasSite } from "../../model/nodes/topology";
 import { formatValue, type Problem } from "../../problems/problem";

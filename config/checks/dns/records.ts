@@ -3,7 +3,7 @@ import {
   homeCertificateNames,
   homeHostnames,
   publicHostnames,
-} from "../../model/network/homeAccess";
+} from "../../model/network/appAccess";
 import { isAddress } from "../../model/cluster/hostnames";
 import { recordTargets } from "../../model/dns/recordTargets";
 import { zoneProblems } from "../../model/dns/plan";

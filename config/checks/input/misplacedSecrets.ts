@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { editFix, secretFix } from "../../problems/fix";
 import type { Problem } from "../../problems/problem";
-import type { SecretSpec } from "../../base/secrets/coreSecrets";
+import type { SecretSpec } from "../../names/coreSecrets";
 
 /* A secret that is written where its service is configured. No message contains its value. */
 

@@ -1,9 +1,9 @@
 import { z } from "zod";
-import { contains } from "../../base/cidr";
+import { contains } from "../../../base/cidr";
 import { pathFinding } from "../../problems/finding";
 import { editFix, placeholder, removalFix, settingFix } from "../../problems/fix";
 import { formatValue, type Problem } from "../../problems/problem";
-import { documentationNetworks } from "../../base/specialNetworks";
+import { documentationNetworks } from "../../../base/specialNetworks";
 import type { PartialSettings } from "../common/check";
 
 /* Values from the examples. Only a real deployment checks them, so they are not among `checks`. */

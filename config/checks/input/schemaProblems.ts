@@ -4,11 +4,11 @@ import { allowedValues, expectedText, expectedValue } from "../../problems/expec
 import { editFix, type Fix, placeholder, settingFix } from "../../problems/fix";
 import { guessedValue } from "./guessedValue";
 import { secretAsKey, secretAsSwitch } from "./misplacedSecrets";
-import { nearest, nearestKey } from "../../base/nearest";
+import { nearest, nearestKey } from "../../../base/nearest";
 import { formatValue, type Problem } from "../../problems/problem";
 import { knownKeys, schemaAt } from "../../sections/values/schemaTree";
-import { holdsAppSecrets } from "../../base/secrets/coreSecrets";
-import { isRecord, valueAt, valueAtPath } from "../../base/values";
+import { holdsAppSecrets } from "../../names/coreSecrets";
+import { isRecord, valueAt, valueAtPath } from "../../../base/values";
 import { keyName } from "../../problems/wording";
 import type { Platform } from "../../platform";
 

@@ -1,11 +1,11 @@
-import { contains, prefixLengthOf } from "../../base/cidr";
+import { contains, prefixLengthOf } from "../../../base/cidr";
 import { removalFix, settingFix } from "../../problems/fix";
 import { formatValue, type Problem } from "../../problems/problem";
 import {
   minimumAdminPrefixLength,
   privateNetworks,
   unusableNetworks,
-} from "../../base/specialNetworks";
+} from "../../../base/specialNetworks";
 import type { Check } from "../common/check";
 
 /** A VPS has only an IPv4 address, so an IPv6 network alone gives no access. */

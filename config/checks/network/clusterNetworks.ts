@@ -1,7 +1,7 @@
-import { contains, prefixLengthOf } from "../../base/cidr";
+import { contains, prefixLengthOf } from "../../../base/cidr";
 import { placeholder, settingFix } from "../../problems/fix";
 import { formatValue, type Problem } from "../../problems/problem";
-import { loopbackNetworks, privateNetworks, unusableNetworks } from "../../base/specialNetworks";
+import { loopbackNetworks, privateNetworks, unusableNetworks } from "../../../base/specialNetworks";
 import type { Check } from "../common/check";
 
 /** Prefix length of the pod network of one node. */

@@ -1,5 +1,5 @@
 import { homeSiteOf } from "../../sections/absentKeys";
-import { contains } from "../../base/cidr";
+import { contains } from "../../../base/cidr";
 import { changesFix, editFix, type Fix } from "../../problems/fix";
 import { gatewayNames } from "../../model/cluster/hostnames";
 import { recordTargets, scopeOf } from "../../model/dns/recordTargets";

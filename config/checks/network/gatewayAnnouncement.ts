@@ -2,7 +2,7 @@ import { pathFinding } from "../../problems/finding";
 import { editFix, removalFix } from "../../problems/fix";
 import { topologyOf } from "../../model/nodes/topology";
 import type { Problem } from "../../problems/problem";
-import { toStrings, valueAt } from "../../base/values";
+import { toStrings, valueAt } from "../../../base/values";
 import type { Check } from "../common/check";
 
 const option = "gateway-api-service-externaltrafficpolicy";

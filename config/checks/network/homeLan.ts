@@ -1,4 +1,4 @@
-import { contains, prefixLengthOf, rangeOf } from "../../base/cidr";
+import { contains, prefixLengthOf, rangeOf } from "../../../base/cidr";
 import { placeholder, settingFix } from "../../problems/fix";
 import { formatValue, type Problem } from "../../problems/problem";
 import { type Check, homeNodesOf } from "../common/check";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { isNetwork, networkOf, overlap } from "../../base/cidr";
+import { isNetwork, networkOf, overlap } from "../../../base/cidr";
 import { placeholder, settingFix } from "../../problems/fix";
 import { formatValue, type Problem } from "../../problems/problem";
 import {
@@ -7,7 +7,7 @@ import {
   loopbackNetworks,
   type SpecialNetwork,
   unusableNetworks,
-} from "../../base/specialNetworks";
+} from "../../../base/specialNetworks";
 import type { Check, PartialSettings } from "../common/check";
 
 interface NetworkAt {

@@ -1,5 +1,5 @@
 import { pathFinding } from "../../problems/finding";
-import { textOrEmpty, valueAt } from "../../base/values";
+import { textOrEmpty, valueAt } from "../../../base/values";
 import { gatewayNames } from "../../model/cluster/hostnames";
 import { covers } from "../../model/network/gatewayListeners";
 import { placedPatchesFor } from "../../model/nodes/patches";

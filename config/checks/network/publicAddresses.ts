@@ -1,7 +1,7 @@
-import { contains } from "../../base/cidr";
+import { contains } from "../../../base/cidr";
 import { placeholder, settingFix } from "../../problems/fix";
 import { formatValue } from "../../problems/problem";
-import { privateNetworks, unusableNetworks } from "../../base/specialNetworks";
+import { privateNetworks, unusableNetworks } from "../../../base/specialNetworks";
 import { type Check, vpsNodesOf } from "../common/check";
 
 /** Rejects a VPS without a public address. Loopback is valid in the lab. */

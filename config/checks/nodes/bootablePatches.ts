@@ -1,8 +1,8 @@
-import { type Json, type JsonObject, textAt, valueAt } from "../../base/json";
-import { nearest } from "../../base/nearest";
-import { resourceType } from "../../base/pulumi/resourceTypes";
-import { uniqueBy } from "../../base/uniqueBy";
-import { minorOf } from "../../base/versions";
+import { type Json, type JsonObject, textAt, valueAt } from "../../../base/json";
+import { nearest } from "../../../base/nearest";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { uniqueBy } from "../../../base/uniqueBy";
+import { minorOf } from "../../../base/versions";
 import { previousTalos } from "../../../catalog/talosVersions";
 import {
   canCreate,

@@ -1,5 +1,5 @@
 import { removalFix, settingFix } from "../../problems/fix";
-import { nearest } from "../../base/nearest";
+import { nearest } from "../../../base/nearest";
 import { patchesFor } from "../../model/nodes/patches";
 import type { TopologyNode } from "../../model/nodes/topology";
 import { formatValue, type Problem } from "../../problems/problem";

@@ -4,7 +4,7 @@ import { systemGiB } from "../../model/storage/systemDisk";
 import { topologyOf } from "../../model/nodes/topology";
 import { formatValue, type Problem } from "../../problems/problem";
 import type { HomeNodeSettings } from "../../sections/settings";
-import { isRecord, valueAt } from "../../base/values";
+import { isRecord, valueAt } from "../../../base/values";
 import { type Check, homeNodesOf, type NodeAt } from "../common/check";
 
 /** Why a kind of hardware cannot be a node. */

@@ -1,5 +1,5 @@
-import { type JsonObject, valueAt } from "../../base/json";
-import { resourceType } from "../../base/pulumi/resourceTypes";
+import { type JsonObject, valueAt } from "../../../base/json";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { placeholder, settingFix } from "../../problems/fix";
 import { csiGuestId } from "../../model/nodes/proxmoxHosts";
 import { type Check, homeNodesOf } from "../common/check";

@@ -1,6 +1,6 @@
 import { editFix, entryEditFix, removalFix } from "../../problems/fix";
-import { type Json, textAt } from "../../base/json";
-import { isTypoOf, nearest } from "../../base/nearest";
+import { type Json, textAt } from "../../../base/json";
+import { isTypoOf, nearest } from "../../../base/nearest";
 import { placedPatches } from "../../model/nodes/patches";
 import { formatValue, type Problem } from "../../problems/problem";
 import { pluginKinds, pluginLibrary } from "../../model/nodes/talosLibrary";

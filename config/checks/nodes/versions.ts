@@ -1,7 +1,7 @@
 import { defaultVersions } from "../../../catalog/images";
 import { settingFix } from "../../problems/fix";
 import { formatValue } from "../../problems/problem";
-import { isOlder, minorOf } from "../../base/versions";
+import { isOlder, minorOf } from "../../../base/versions";
 import {
   defaultTalosFor,
   newestTalos,

@@ -1,8 +1,8 @@
-import type { PlannedPods } from "../../model/features/plan";
+import type { PlannedPods } from "../../model/plans/plan";
 import { changesFix, editFix, settingFix } from "../../problems/fix";
-import { homeAccessPods } from "../../model/network/homeAccess";
+import { homeAccessPods } from "../../model/network/appAccess";
 import { type InstalledPods, installedPods } from "../../model/cluster/memory";
-import { sum } from "../../base/sum";
+import { sum } from "../../../base/sum";
 import { isUntainted, runsWorkloads, topologyOf } from "../../model/nodes/topology";
 import type { Problem } from "../../problems/problem";
 import type { HomeNodeSettings } from "../../sections/settings";

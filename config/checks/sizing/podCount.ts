@@ -1,11 +1,11 @@
-import { controlPlanePods, defaultMaxPods } from "../../base/scheduling";
+import { controlPlanePods, defaultMaxPods } from "../../../base/scheduling";
 import { editFix } from "../../problems/fix";
 import { installedPods } from "../../model/cluster/memory";
 import { patchesFor } from "../../model/nodes/patches";
-import { sum } from "../../base/sum";
+import { sum } from "../../../base/sum";
 import { isUntainted, type TopologyNode } from "../../model/nodes/topology";
 import type { Problem } from "../../problems/problem";
-import { valueAt } from "../../base/values";
+import { valueAt } from "../../../base/values";
 import { type Check, nodesOf, type PartialSettings } from "../common/check";
 import { appPods } from "../common/readApps";
 

@@ -1,10 +1,10 @@
 import { type Fix, placeholder, settingFix } from "../../problems/fix";
-import { nearest } from "../../base/nearest";
+import { nearest } from "../../../base/nearest";
 import { regionOf } from "../../model/cost/regions";
 import { formatValue, parsePath, type Problem } from "../../problems/problem";
 import type { VpsNodeSettings } from "../../sections/settings";
 import { type ServerType, serverTypes } from "../../sections/values/serverTypes";
-import { ownValue, valueAtPath } from "../../base/values";
+import { ownValue, valueAtPath } from "../../../base/values";
 import { type Check, type NodeAt, type PartialSettings, vpsNodesOf } from "../common/check";
 import { localPathSize } from "../storage/localPathSize";
 import { closestType, type Size } from "./serverTypeChoice";

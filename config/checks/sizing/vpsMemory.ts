@@ -9,7 +9,7 @@ import type { ValidParts } from "../../sections/values/validParts";
 import { type AppPod, type Check, type PartialSettings, vpsNodesOf } from "../common/check";
 import { fittingTypes, type TypeName } from "./serverTypeChoice";
 import { appPods } from "../common/readApps";
-import { sum } from "../../base/sum";
+import { sum } from "../../../base/sum";
 
 /**
  * Largest sums of all pods, as shares of a VPS. Talos, the API server and etcd use the memory that no pod

@@ -2,7 +2,7 @@ import { isIPv4 } from "node:net";
 import { pathFinding } from "../../problems/finding";
 import { vendorAddress } from "../../sections/values/bucketAddress";
 import { type WrittenBucket, writtenBuckets } from "../../model/backups/writtenBuckets";
-import { contains } from "../../base/cidr";
+import { contains } from "../../../base/cidr";
 import { changesFix, placeholder, settingFix } from "../../problems/fix";
 import { featureHostnames } from "../../model/network/gatewayListeners";
 import { formatValue, type Problem } from "../../problems/problem";

@@ -1,4 +1,4 @@
-import { valueAt } from "../../base/values";
+import { valueAt } from "../../../base/values";
 import { allowanceKey, subjectOfKey } from "../../model/storage/allowances";
 import { hasVendor } from "../../model/nodes/topology";
 import {

@@ -1,6 +1,6 @@
-import { type JsonObject, textAt, valueAt } from "../../base/json";
-import { resourceType } from "../../base/pulumi/resourceTypes";
-import { toStrings } from "../../base/values";
+import { type JsonObject, textAt, valueAt } from "../../../base/json";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { toStrings } from "../../../base/values";
 import { editFix, settingFix } from "../../problems/fix";
 import { ephemeralMiB, hetznerDiskGiB, systemGiB } from "../../model/storage/systemDisk";
 import type { Problem } from "../../problems/problem";
@@ -8,7 +8,7 @@ import type { NodeSettings } from "../../sections/settings";
 import { serverTypes } from "../../sections/values/serverTypes";
 import type { ValidParts } from "../../sections/values/validParts";
 import { type Check, nodesOf } from "../common/check";
-import { hasSecretPatches } from "../../base/pulumi/state";
+import { hasSecretPatches } from "../../../base/pulumi/state";
 
 /** Talos creates no smaller EPHEMERAL. */
 const smallestEphemeralMiB = 2_048;

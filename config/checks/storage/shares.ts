@@ -7,7 +7,7 @@ import { machinesWithVolumes } from "../../model/storage/volumeClasses";
 import { formatValue, type Problem } from "../../problems/problem";
 import type { AnyShare } from "../../sections/sharedStorage";
 import type { ValidParts } from "../../sections/values/validParts";
-import { duplicates } from "../../base/lists";
+import { duplicates } from "../../../base/lists";
 import {
   type Check,
   hasValidRoles,

@@ -1,5 +1,5 @@
 import type { BucketSettings } from "../../sections/bucket";
-import { type Json, type JsonObject, objectAt, textAt } from "../../base/json";
+import { type Json, type JsonObject, objectAt, textAt } from "../../../base/json";
 import type { Settings } from "../../sections/settings";
 import { settingOf } from "../../sections/backup";
 import { backupNamespace, claimsJobName } from "../../model/backups/volumeServers";

@@ -1,6 +1,6 @@
 import { textFix } from "../../problems/fix";
 import type { Problem } from "../../problems/problem";
-import { deriveText } from "../../base/secrets/derive";
+import { deriveText } from "../../../base/secrets/derive";
 import { keyId } from "../../sections/keyNumbers";
 
 /** A generated secret on which data can depend. */

@@ -7,10 +7,10 @@ import {
   objectsAt,
   textAt,
   valueAt,
-} from "../../base/json";
-import { resourceType } from "../../base/pulumi/resourceTypes";
-import { valueAtPath } from "../../base/values";
-import { tagOf } from "../../base/versions";
+} from "../../../base/json";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { valueAtPath } from "../../../base/values";
+import { tagOf } from "../../../base/versions";
 import { clusterNameOf, type DeployedNode, deployedNodes, patchValue } from "../state/nodes";
 import { type DeployedStack, type FixedSettings, fixedResources } from "./fixedSettings";
 import type { TopologyNode } from "../../model/nodes/topology";

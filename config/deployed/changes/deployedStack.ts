@@ -3,7 +3,7 @@ import { backupWarnings } from "./backupChanges";
 import { exposedKeyWarnings } from "../../../migrations/state/exposedKey";
 import { ConfigError } from "../../problems/configError";
 import { switchedOffNotes } from "../state/features";
-import type { JsonObject } from "../../base/json";
+import type { JsonObject } from "../../../base/json";
 import { deployedStackOf } from "./deployedSettings";
 import {
   type DeployedStack,
@@ -18,13 +18,13 @@ import { protectedRemovals, removals } from "./removals";
 import { changeProblems, movesEntryToVps, shapeWarnings } from "./shapeChanges";
 import { isError, type Problem } from "../../problems/problem";
 import { judgeFindings } from "../../checks/common/judgeFindings";
-import { goesOnAfterFindings } from "../../base/pulumi/repairRun";
-import { reportFact } from "../../base/pulumi/runFacts";
-import { ofRun } from "../../base/pulumi/run";
+import { goesOnAfterFindings } from "../../run/repairRun";
+import { reportFact } from "../../run/runFacts";
+import { ofRun } from "../../../base/pulumi/run";
 import { warn } from "../../problems/wording";
-import { replacedNode } from "../../base/pulumi/replaceRun";
+import { replacedNode } from "../../run/replaceRun";
 import type { Settings } from "../../sections/settings";
-import { deployedResources, protectedUrns } from "../../base/pulumi/stackState";
+import { deployedResources, protectedUrns } from "../../../base/pulumi/stackState";
 import { withReferences } from "../../problems/references";
 
 /** The settings and nodes in the state of this stack. */

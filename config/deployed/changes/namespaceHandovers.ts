@@ -1,5 +1,5 @@
 import { editFix, textFix } from "../../problems/fix";
-import { type JsonObject, textAt } from "../../base/json";
+import { type JsonObject, textAt } from "../../../base/json";
 import { formatValue, type Problem } from "../../problems/problem";
 import type { Settings } from "../../sections/settings";
 import { namespaceOwners } from "../../model/cluster/installedParts";

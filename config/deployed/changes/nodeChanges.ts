@@ -1,6 +1,6 @@
 import type { RefusedKey } from "../../sections/changeRules";
 import { changesFix, editFix, type Fix, removalFix, settingFix, textFix } from "../../problems/fix";
-import type { Json } from "../../base/json";
+import type { Json } from "../../../base/json";
 import { regionOf } from "../../model/cost/regions";
 import { formatValue } from "../../problems/problem";
 import type {

@@ -1,7 +1,7 @@
 import type { Refusal, RefusedKey } from "../../sections/changeRules";
 import { editFix, removalFix, settingFix } from "../../problems/fix";
 import { formatValue, type Problem } from "../../problems/problem";
-import { resourceType } from "../../base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import type { Settings } from "../../sections/settings";
 import { belowNode, nameOf } from "../state/nodes";
 import { type DeployedStack, fixedResources } from "./fixedSettings";

@@ -1,5 +1,5 @@
-import { type JsonObject, textAt } from "../../base/json";
-import { resourceType } from "../../base/pulumi/resourceTypes";
+import { type JsonObject, textAt } from "../../../base/json";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { belowNode, clusterNameOf, deployedNodes, nameOf } from "./nodes";
 
 const componentType =

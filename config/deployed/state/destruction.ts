@@ -1,4 +1,4 @@
-import { FixableError } from "../../base/fixableError";
+import { FixableError } from "../../../base/fixableError";
 
 /** The state no longer has the content of the cluster, so a deployment would bootstrap nodes that still run. */
 export const unfinishedDestruction = (stack: string): Error =>

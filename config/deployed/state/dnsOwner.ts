@@ -1,6 +1,6 @@
-import { type Json, textAt } from "../../base/json";
-import { type StateResource, unwrapSecrets } from "../../base/pulumi/state";
-import { deriveKey } from "../../base/secrets/derive";
+import { type Json, textAt } from "../../../base/json";
+import { type StateResource, unwrapSecrets } from "../../../base/pulumi/state";
+import { deriveKey } from "../../../base/secrets/derive";
 import type { Change } from "../../problems/fix";
 import type { Settings } from "../../sections/settings";
 import { seedIn } from "./seed";

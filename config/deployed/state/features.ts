@@ -1,9 +1,9 @@
-import { type JsonObject, objectAt, textAt } from "../../base/json";
+import { type JsonObject, objectAt, textAt } from "../../../base/json";
 import { editFix, settingFix, textFix } from "../../problems/fix";
 import { formatValue, type Problem } from "../../problems/problem";
 import type { Settings } from "../../sections/settings";
-import type { Plan, PlannedFeature, PlannedFixedSetting } from "../../model/features/plan";
-import { isKept, objectsOf, qualifiedName } from "../../model/features/planObjects";
+import type { Plan, PlannedFeature, PlannedFixedSetting } from "../../model/plans/plan";
+import { isKept, objectsOf, qualifiedName } from "../../model/plans/planObjects";
 
 /** The type of a feature's component. */
 export const featureType = (key: string): string => `hybrid:feature:${key}`;

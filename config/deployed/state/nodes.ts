@@ -9,10 +9,10 @@ import {
   templateText,
   textAt,
   valueAt,
-} from "../../base/json";
+} from "../../../base/json";
 import { diskName, type MachineSettings } from "../../sections/machine";
 import { gpuLabelKey } from "../../model/nodes/labels";
-import { resourceType } from "../../base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import type { Role } from "../../sections/settings";
 import { volumesGiBOf } from "../../model/storage/volumeClasses";
 

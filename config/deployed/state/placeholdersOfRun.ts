@@ -3,7 +3,7 @@ import { judgeFindings, type Judging } from "../../checks/common/judgeFindings";
 import { placeholderProblems } from "../../checks/input/placeholders";
 import type { PartialSettings } from "../../checks/common/check";
 import type { Problem } from "../../problems/problem";
-import { isSimulated } from "../../base/pulumi/simulatedRun";
+import { isSimulated } from "../../run/simulatedRun";
 
 /** The placeholders in the stack that the engine runs. None with simulated vendors or with Pulumi's mocks. */
 export const placeholdersOfRun = (

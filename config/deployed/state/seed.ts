@@ -1,6 +1,6 @@
-import type { PulumiCli } from "../../base/pulumi/cli";
-import { type StateResource, unwrapSecrets } from "../../base/pulumi/state";
-import { resourceType } from "../../base/pulumi/resourceTypes";
+import type { PulumiCli } from "../../../base/pulumi/cli";
+import { type StateResource, unwrapSecrets } from "../../../base/pulumi/state";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 
 export const isSeed = (urn: string): boolean =>
   urn.includes(`${resourceType.persistentAuth}$random:index/randomBytes:RandomBytes::`) &&

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { releaseVersion } from "../../sections/values/formats";
-import { tryParseJson } from "../../base/json";
+import { tryParseJson } from "../../../base/json";
 
 /** The parts of Kubernetes in the order of an upgrade. None may be newer than an API server. */
 export const kubernetesParts = ["apiServer", "controllers", "kubelet"] as const;

@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { resourcesSync } from "../../base/pulumi/cli";
-import { resourceType } from "../../base/pulumi/resourceTypes";
-import { isRecord, valueAt } from "../../base/values";
+import { resourcesSync } from "../../../base/pulumi/cli";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { isRecord, valueAt } from "../../../base/values";
 import { newestTalos } from "../../../catalog/talosVersions";
 import { assumedTalos } from "../../../migrations/state/assumedTalos";
 

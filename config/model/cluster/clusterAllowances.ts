@@ -1,6 +1,6 @@
 import type { Settings } from "../../sections/settings";
-import type { PlannedFeature } from "../features/plan";
-import { claimsOfPlan } from "../features/planClaims";
+import type { PlannedFeature } from "../plans/plan";
+import { claimsOfPlan } from "../plans/planClaims";
 import { hasVendor } from "../nodes/topology";
 import {
   type Allowance,

@@ -1,7 +1,7 @@
 import { privateRoots } from "../network/trustedRoots";
 import type { Settings } from "../../sections/settings";
 import { featureHostnames } from "../network/gatewayListeners";
-import { publicHostnames } from "../network/homeAccess";
+import { publicHostnames } from "../network/appAccess";
 import { recordTargets } from "../dns/recordTargets";
 import { topologyOf } from "../nodes/topology";
 import { managedZones } from "../dns/managedZones";

@@ -3,12 +3,12 @@ import { containers } from "../../../catalog/containers";
 import { machineVolumes } from "../../../catalog/localPath";
 import { type Exports, exportsOf, wantsBackup } from "../storage/shares";
 import { backupNamespace } from "../backups/volumeServers";
-import type { PlannedPods, PlannedRelease } from "../features/plan";
+import type { PlannedPods, PlannedRelease } from "../plans/plan";
 import { podsOfPlan } from "./pods";
 import type { CoreSettings, Settings, Site } from "../../sections/settings";
 import { sharesNamespace } from "../../sections/sharedStorage";
 import type { ValidParts } from "../../sections/values/validParts";
-import { homeNamespace, isHomeOnly } from "../network/homeAccess";
+import { homeNamespace, isHomeOnly } from "../network/appAccess";
 import { hasAccountAt } from "../nodes/topology";
 import { machinesWithVolumes } from "../storage/volumeClasses";
 

@@ -1,12 +1,12 @@
 import type { ChartWorkload, ContainerSize } from "../../../catalog/chart";
-import { isPlainObject, mergeValues } from "../../base/values";
+import { isPlainObject, mergeValues } from "../../../base/values";
 import { claimedGib } from "../cost/quantity";
-import type { PlannedPods } from "../features/plan";
-import { type Json, valueAt } from "../../base/json";
+import type { PlannedPods } from "../plans/plan";
+import { type Json, valueAt } from "../../../base/json";
 import { steadyLimitMiB } from "./pods";
 import type { Site } from "../../sections/settings";
 import { type InstallationSettings, type InstalledRelease, installedParts } from "./installedParts";
-import { sum } from "../../base/sum";
+import { sum } from "../../../base/sum";
 import { topologyOf, type TopologySettings } from "../nodes/topology";
 
 /** Memory requests and limits of all pods on one VPS. */

@@ -1,5 +1,5 @@
 import type { Settings } from "../../sections/settings";
-import { sum } from "../../base/sum";
+import { sum } from "../../../base/sum";
 
 type Inference = Settings["inference"];
 type Model = Inference["models"][number];

@@ -7,7 +7,7 @@ import {
   type SecretSpec,
   smtpPasswordKey,
   type VaultSecretKey,
-} from "../../base/secrets/coreSecrets";
+} from "../../names/coreSecrets";
 
 const unsealSecrets: Readonly<
   Record<Settings["vault"]["unseal"]["by"], readonly VaultSecretKey[]>

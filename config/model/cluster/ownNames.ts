@@ -1,5 +1,5 @@
 import type { Settings } from "../../sections/settings";
-import { isOlder } from "../../base/versions";
+import { isOlder } from "../../../base/versions";
 import { gatewayNames } from "./hostnames";
 import { registryOf } from "../nodes/mirrors";
 import { hasSite, topologyOf } from "../nodes/topology";

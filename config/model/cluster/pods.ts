@@ -1,9 +1,9 @@
 import type { ContainerSize } from "../../../catalog/chart";
 import { claimedGib } from "../cost/quantity";
-import type { Plan, PlannedPods } from "../features/plan";
-import { objectsOf } from "../features/planObjects";
-import { type Json, objectsAt, textAt, valueAt } from "../../base/json";
-import { siteLabelKey } from "../../base/kubernetes/siteLabel";
+import type { Plan, PlannedPods } from "../plans/plan";
+import { objectsOf } from "../plans/planObjects";
+import { type Json, objectsAt, textAt, valueAt } from "../../../base/json";
+import { siteLabelKey } from "../../names/siteLabel";
 
 /** The part of a limit that the memory checks count. */
 export const steadyLimitMiB = ({ limitMiB, peakMiB = 0 }: ContainerSize): number =>

@@ -1,5 +1,5 @@
-import { resourceType } from "../../base/pulumi/resourceTypes";
-import { ownValue } from "../../base/values";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { ownValue } from "../../../base/values";
 import type { Billable } from "./billable";
 import { type OrderDates, orderDates, orderLabels } from "./serverOrder";
 

@@ -1,6 +1,6 @@
 import { type Money, type PriceRegion, type PriceTable, type ServerPrice } from "./priceTable";
 import { regionOf } from "./regions";
-import { daysBetween } from "../../base/values";
+import { daysBetween } from "../../../base/values";
 
 /** A price in euros. */
 export interface Euros {

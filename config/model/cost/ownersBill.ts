@@ -1,5 +1,5 @@
 import type { z } from "zod";
-import { valueAt } from "../../base/values";
+import { valueAt } from "../../../base/values";
 import type { policySchema } from "../../sections/policy";
 import { hetznerPrices } from "./hetznerPrices";
 import { loadBalancerPrice, serverPrice } from "./lookup";

@@ -1,4 +1,4 @@
-import { binarySuffixes, parseQuantity } from "../../base/quantity";
+import { binarySuffixes, parseQuantity } from "../../../base/quantity";
 
 /** Minimum size of a Hetzner volume. */
 export const minimumVolumeGb = 10;

@@ -1,5 +1,5 @@
-import { resourceType } from "../../base/pulumi/resourceTypes";
-import { textOrEmpty, valueAt } from "../../base/values";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { textOrEmpty, valueAt } from "../../../base/values";
 
 /**
  * Hetzner bills a server at the price of its last order: its creation, or the last change of its type. Neither a preview

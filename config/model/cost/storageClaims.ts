@@ -1,4 +1,4 @@
-import { elementReaders, isRecord, valueAt } from "../../base/values";
+import { elementReaders, isRecord, valueAt } from "../../../base/values";
 import { csiDrivers } from "../storage/volumeClasses";
 import { volumeGb } from "./quantity";
 

@@ -1,7 +1,7 @@
 import { isIPv4 } from "node:net";
-import { contains } from "../../base/cidr";
+import { contains } from "../../../base/cidr";
 import type { CoreSettings } from "../../sections/settings";
-import { privateDomains, privateNetworks, unusableNetworks } from "../../base/specialNetworks";
+import { privateDomains, privateNetworks, unusableNetworks } from "../../../base/specialNetworks";
 import type { ValidParts } from "../../sections/values/validParts";
 import { topologyOf } from "../nodes/topology";
 import { isWithin } from "../../sections/values/dnsNames";

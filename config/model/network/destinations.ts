@@ -1,4 +1,4 @@
-import { portRule } from "../../base/kubernetes/networkRules";
+import { portRule } from "../../names/networkRules";
 import type { AppPort } from "./ports";
 
 /* The hosts and networks in an application's `egress`, and those that the program adds. */

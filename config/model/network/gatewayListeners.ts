@@ -1,6 +1,6 @@
-import type { TenantListener } from "../features/plan";
+import type { TenantListener } from "../plans/plan";
 import type { Settings } from "../../sections/settings";
-import { publicHostnames } from "./homeAccess";
+import { publicHostnames } from "./appAccess";
 import type { DnsSettings } from "../dns/parseZones";
 import { managedZones } from "../dns/managedZones";
 

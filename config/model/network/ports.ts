@@ -1,5 +1,5 @@
-import type { FeaturePort, PlannedFeature } from "../features/plan";
-import { isHomeOnly } from "./homeAccess";
+import type { FeaturePort, PlannedFeature } from "../plans/plan";
+import { isHomeOnly } from "./appAccess";
 import type { AppEntrySettings } from "../../sections/settings";
 
 /* The ports that the firewall and the Gateway open for applications and features. */

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { getCACertificates } from "node:tls";
-import { replaceFile } from "../../base/replaceFile";
+import { replaceFile } from "../../../base/replaceFile";
 import { certificatesIn } from "./trustedRoots";
 
 /* The provider of Proxmox has no setting for a root certificate. It takes its trust from the environment of the engine. */

@@ -1,5 +1,5 @@
 import { posix } from "node:path";
-import { type Json, numberAt, objectsAt, textAt } from "../../base/json";
+import { type Json, numberAt, objectsAt, textAt } from "../../../base/json";
 
 /* `machine.files`, as the boot task `WriteUserFiles` of Talos 1.13 and 1.14 treats it. If it fails, no kubelet and no etcd starts. */
 

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { type Json, objectAt, objectsAt, templateText, textAt, valueAt } from "../../base/json";
+import { type Json, objectAt, objectsAt, templateText, textAt, valueAt } from "../../../base/json";
 import { canCreate, criCustomizationFile, type MachineFile, machineFilesOf } from "./bootFiles";
 
 /*

@@ -1,4 +1,4 @@
-import { isRecord } from "../../base/values";
+import { isRecord } from "../../../base/values";
 import { defaultTalosFor, newestTalos } from "../../../catalog/talosVersions";
 
 type Sections = Readonly<Record<string, unknown>>;

@@ -1,5 +1,5 @@
-import { splitWords } from "../../base/splitWords";
-import { minorOf } from "../../base/versions";
+import { splitWords } from "../../../base/splitWords";
+import { minorOf } from "../../../base/versions";
 
 /* From `argsForControlPlane` of Talos, and the flag sets of etcd 3.6.18 and 3.7.5. */
 

@@ -1,6 +1,6 @@
 import { hostOf, isVm, vendorOf } from "./topology";
 import type { NodeSettings, Settings, VpsNodeSettings } from "../../sections/settings";
-import { siteLabelKey } from "../../base/kubernetes/siteLabel";
+import { siteLabelKey } from "../../names/siteLabel";
 
 /** Name of the GPU resource in Kubernetes, and label of a node with a GPU. */
 export const gpuLabelKey = "nvidia.com/gpu";

@@ -1,6 +1,6 @@
-import { siteLabelKey } from "../../base/kubernetes/siteLabel";
-import { toStrings, valueAt } from "../../base/values";
-import { minorDistance } from "../../base/versions";
+import { siteLabelKey } from "../../names/siteLabel";
+import { toStrings, valueAt } from "../../../base/values";
+import { minorDistance } from "../../../base/versions";
 import { kubeletMinorsBehind } from "../../../catalog/talosVersions";
 import type { CoreSettings, NodeSettings } from "../../sections/settings";
 import { standardMtuBytes } from "../../sections/values/mtu";

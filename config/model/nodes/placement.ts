@@ -1,6 +1,6 @@
 import type { ChartValues, InstalledChart } from "../../../catalog/chart";
 import { singleReplicaValues } from "../../../catalog/values";
-import { mergeValues } from "../../base/values";
+import { mergeValues } from "../../../base/values";
 import type { Site } from "../../sections/settings";
 import { runsWorkloads, type TopologySettings, topologyOf } from "./topology";
 

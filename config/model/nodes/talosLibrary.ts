@@ -6,7 +6,7 @@ export const generatorContract = "v1.13";
 
 /**
  * The Talos library with which the provider plugin parses patches. It rejects newer keys, but only once the
- * node has its address. `drills/tests/clusters/talosLibrary.test.ts` compares the two releases.
+ * node has its address. `tests/drills/tests/clusters/talosLibrary.test.ts` compares the two releases.
  */
 export const pluginLibrary = {
   plugin: "0.8.1",

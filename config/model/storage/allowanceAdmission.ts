@@ -3,8 +3,8 @@ import {
   admissionPolicy,
   cel,
   isAmong,
-} from "../../base/kubernetes/admissionPolicy";
-import type { PlannedObject } from "../../base/kubernetes/object";
+} from "../../../base/kubernetes/admissionPolicy";
+import type { PlannedObject } from "../../../base/kubernetes/object";
 import {
   allowanceLabel,
   allowanceQuotaName,

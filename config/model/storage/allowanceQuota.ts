@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { kubernetesObject, type PlannedObject } from "../../base/kubernetes/object";
-import { binarySuffixes } from "../../base/quantity";
-import { valueAt } from "../../base/values";
+import { kubernetesObject, type PlannedObject } from "../../../base/kubernetes/object";
+import { binarySuffixes } from "../../../base/quantity";
+import { valueAt } from "../../../base/values";
 import { type Allowance, totalRooms } from "./allowances";
 
 /** Kubernetes prints only this name in a refusal, so it spells the key. */

@@ -1,6 +1,6 @@
 import { charts } from "../../../catalog";
-import { sum } from "../../base/sum";
-import { valueAt } from "../../base/values";
+import { sum } from "../../../base/sum";
+import { valueAt } from "../../../base/values";
 import type { Settings } from "../../sections/settings";
 import { hasVendor } from "../nodes/topology";
 import { hcloudStorageClass } from "./volumeClasses";

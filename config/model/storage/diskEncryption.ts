@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { type Json, type JsonObject, objectsAt, textAt } from "../../base/json";
-import { dummySetting } from "../../base/secrets/encryptedValues";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../../base/json";
+import { dummySetting } from "../../../base/secrets/encryptedValues";
 
 /** Talos derives the key from the machine's UUID, so a node boots without a TPM, a key server or a person. */
 export const nodeEncryption = { provider: "luks2", keys: [{ slot: 0, nodeID: {} }] } as const;

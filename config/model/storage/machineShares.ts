@@ -1,8 +1,8 @@
-import { type Json, textAt } from "../../base/json";
+import { type Json, textAt } from "../../../base/json";
 import { machineVolumesDirectory } from "./volumeClasses";
 import type { AnyShare } from "../../sections/sharedStorage";
 
-/* Where a share on an existing machine is. components/platform/shareLinks.ts connects these paths. */
+/* Where a share on an existing machine is. components/hybridCluster/services/shareLinks.ts connects these paths. */
 
 export type MachineShare = AnyShare & { readonly node: string };
 

@@ -1,4 +1,4 @@
-import { type Json, textAt, valueAt } from "../../base/json";
+import { type Json, textAt, valueAt } from "../../../base/json";
 
 /* How Talos lays out the volumes of a machine config on a disk. */
 

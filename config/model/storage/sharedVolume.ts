@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { isOnMachine, type MachineShare, shareLink, shareName } from "./machineShares";
 import { type AnyShare, sharedStorageClass } from "../../sections/sharedStorage";
-import { siteLabelKey } from "../../base/kubernetes/siteLabel";
+import { siteLabelKey } from "../../names/siteLabel";
 
 const digest = (...parts: readonly (string | undefined)[]): string =>
   createHash("sha256").update(parts.join(":")).digest("hex").slice(0, 8);

@@ -1,6 +1,6 @@
 import type { AnyShare } from "../../sections/sharedStorage";
 import { posix } from "node:path";
-import { uniqueBy } from "../../base/uniqueBy";
+import { uniqueBy } from "../../../base/uniqueBy";
 import { sharedClaimName } from "./sharedVolume";
 import { isOnMachine, type MachineShare, shareName } from "./machineShares";
 

@@ -1,5 +1,5 @@
 import type { Settings, Site } from "../../sections/settings";
-import { valueAt } from "../../base/values";
+import { valueAt } from "../../../base/values";
 import { isUntainted, isVm, type TopologyNode, type TopologySettings } from "../nodes/topology";
 
 /** The StorageClass of Hetzner volumes. */

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { resolveSchema } from "./schemaTree";
 import { booleans, numbers, singleEntry, spellingOf, wholeNumbers, words } from "./spellings";
-import { isRecord } from "../../base/values";
+import { isRecord } from "../../../base/values";
 
 /** Where a value is. */
 interface Place {

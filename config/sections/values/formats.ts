@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { defaultVersions } from "../../../catalog/images";
-import { expectedCron } from "../../base/cron";
+import { expectedCron } from "../../../base/cron";
 import { addresses, hostNames, spelt, texts, words } from "./spellings";
 
 /* Formats of values in the stack file. Each error text completes the sentence "expected …, got …". */

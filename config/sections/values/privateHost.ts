@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
-import { contains } from "../../base/cidr";
-import { loopbackNetworks, privateDomains, privateNetworks } from "../../base/specialNetworks";
+import { contains } from "../../../base/cidr";
+import { loopbackNetworks, privateDomains, privateNetworks } from "../../../base/specialNetworks";
 
 /** Whether the host of a URL is an address or a name that the internet does not have. */
 export function isPrivateHost(hostname: string): boolean {

@@ -1,5 +1,5 @@
 import ipaddr from "ipaddr.js";
-import { nearest } from "../../base/nearest";
+import { nearest } from "../../../base/nearest";
 import type { Settings } from "../settings";
 import { isValid, type Parsed, parseName, resemblesIpv4 } from "./dnsNames";
 

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { nearest } from "../../base/nearest";
-import { isRecord } from "../../base/values";
+import { nearest } from "../../../base/nearest";
+import { isRecord } from "../../../base/values";
 
 type Union = z.ZodDiscriminatedUnion<z.ZodObject[]>;
 

@@ -1,7 +1,7 @@
 import { domainToASCII } from "node:url";
 import type { z } from "zod";
-import type { JsonObject } from "../../base/json";
-import { isRecord, ownValue } from "../../base/values";
+import type { JsonObject } from "../../../base/json";
+import { isRecord, ownValue } from "../../../base/values";
 
 /** Other ways to write a value, each with only one meaning. `cleanForm` applies them. */
 export interface Spelling {

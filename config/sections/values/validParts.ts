@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { cleanForm } from "./cleanForm";
 import { resolveSchema } from "./schemaTree";
-import { isRecord } from "../../base/values";
+import { isRecord } from "../../../base/values";
 
 /**
  * The valid parts of a value. Invalid parts are undefined. A list keeps its length, so that an index

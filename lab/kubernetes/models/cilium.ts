@@ -1,11 +1,5 @@
 import { createHash } from "node:crypto";
-import {
-  type JsonObject,
-  objectAt,
-  templateText,
-  textAt,
-  valueAt,
-} from "../../../config/base/json";
+import { type JsonObject, objectAt, templateText, textAt, valueAt } from "../../../base/json";
 import type { ApiObject } from "../apiObject";
 import { ciliumDefinitions } from "../definitions/cilium";
 import type { ChartExtras, ReleaseContext } from "./model";

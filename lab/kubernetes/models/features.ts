@@ -1,5 +1,5 @@
-import { featureFile } from "../../../config/model/features/featureFile";
-import { features } from "../../../features";
+import { featureFile } from "../../../platform/plans/featureFile";
+import { features } from "../../../platform/features";
 import type { ChartModel, FeatureLab } from "./model";
 
 /** What the `lab.ts` of a feature adds to one of its charts. */

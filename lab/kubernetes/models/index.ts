@@ -1,6 +1,6 @@
 import { chartNameOf, chartsByName } from "../../../catalog";
-import { objectAt, templateText, valueAt } from "../../../config/base/json";
-import { runtimeClassName } from "../../../components/inference/gpuChartValues";
+import { objectAt, templateText, valueAt } from "../../../base/json";
+import { runtimeClassName } from "../../../components/gpuInference/gpuChartValues";
 import type { ApiObject } from "../apiObject";
 import { certManagerDefinitions } from "../definitions/certManager";
 import { mariaDbDefinitions } from "../definitions/mariaDb";

@@ -1,5 +1,5 @@
 import type { Chart } from "../../../catalog";
-import type { JsonObject } from "../../../config/base/json";
+import type { JsonObject } from "../../../base/json";
 import type { ApiObject } from "../apiObject";
 import type { Controller } from "../controllers";
 

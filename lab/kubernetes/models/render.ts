@@ -7,8 +7,8 @@ import {
   objectsAt,
   textAt,
   valueAt,
-} from "../../../config/base/json";
-import { mergeValues } from "../../../config/base/values";
+} from "../../../base/json";
+import { mergeValues } from "../../../base/values";
 import type { ApiObject } from "../apiObject";
 import type { ChartModel, ReleaseContext } from "./model";
 

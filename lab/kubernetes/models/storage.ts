@@ -1,11 +1,4 @@
-import {
-  type Json,
-  objectAt,
-  objectsAt,
-  templateText,
-  textAt,
-  valueAt,
-} from "../../../config/base/json";
+import { type Json, objectAt, objectsAt, templateText, textAt, valueAt } from "../../../base/json";
 import { hetznerDriver, proxmoxDriver } from "../../../simulation/csiDrivers";
 import type { ApiObject } from "../apiObject";
 import { secretsStoreDefinitions } from "../definitions/secrets";

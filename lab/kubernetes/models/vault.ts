@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { textAt, valueAt } from "../../../config/base/json";
+import { textAt, valueAt } from "../../../base/json";
 import type { ChartExtras } from "./model";
 
 const chart = (name: string, checksumSwitch: string) =>

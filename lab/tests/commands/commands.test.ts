@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse, stringify } from "yaml";
-import { root } from "../../../config/base/root";
+import { root } from "../../../base/root";
 import type { LabOptions } from "../../lab";
 import { stopSupervisor, supervisorStatus } from "../../supervisor/control";
 import { enginesOf, labProcesses } from "../../supervisor/labProcesses";

@@ -10,7 +10,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { root } from "../../../config/base/root";
+import { root } from "../../../base/root";
 
 const source = (name: string): string => `package ${name}\nconst Text = "original"\n`;
 const names = ["a", "b", "c"];

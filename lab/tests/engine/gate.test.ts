@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { Connection } from "../../../components/kubernetes/connection";
-import type { JsonObject } from "../../../config/base/json";
-import { messageOf } from "../../../config/base/messageOf";
+import { Connection } from "../../../components/shared/kubernetes/connection";
+import type { JsonObject } from "../../../base/json";
+import { messageOf } from "../../../base/messageOf";
 import { machineVendors } from "../../../simulation/machineVendors";
 import { Outages } from "../../../simulation/outages";
 import { etcdEvents, leastQuorumMargin, recordsOf } from "../../../simulation/talos/records";

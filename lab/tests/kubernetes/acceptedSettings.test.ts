@@ -2,9 +2,9 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
-import { App } from "../../../components/app";
-import { gatewaySpec } from "../../../components/gateway/gateway";
-import { gatewayApiChart } from "../../../config/base/kubernetes/gatewayApiChart";
+import { App } from "../../../platform/apps/components/app";
+import { gatewaySpec } from "../../../components/shared/gateway/gateway";
+import { gatewayApiChart } from "../../../config/run/gatewayApiChart";
 import {
   isList,
   isObject,
@@ -13,10 +13,10 @@ import {
   objectAt,
   objectsAt,
   textAt,
-} from "../../../config/base/json";
-import { messageOf } from "../../../config/base/messageOf";
+} from "../../../base/json";
+import { messageOf } from "../../../base/messageOf";
 import { listenerHostnames } from "../../../config/model/network/gatewayListeners";
-import { root } from "../../../config/base/root";
+import { root } from "../../../base/root";
 import type { Settings } from "../../../config/sections/settings";
 import { validate } from "../../../platform/settings/validate";
 import { backupServerFor } from "../../../tests/support/backupServer";

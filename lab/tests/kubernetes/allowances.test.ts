@@ -1,8 +1,8 @@
 import path from "node:path";
 import { nodeConfiguration as renderedPatches } from "../../../cli/deploy/render/nodeConfiguration";
-import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
-import { run } from "../../../config/base/processes";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { type JsonObject, objectAt, textAt } from "../../../base/json";
+import { run } from "../../../base/processes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { generatorContract } from "../../../config/model/nodes/talosLibrary";
 import {
   allowanceLabel,
@@ -10,7 +10,7 @@ import {
   allowanceQuotaName,
   classLimits,
 } from "../../../config/model/storage/allowanceQuota";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import { toolDirectory } from "../../../simulation/installation";
 import { nodeConfiguration } from "../../../simulation/talos/configuration";
 import {

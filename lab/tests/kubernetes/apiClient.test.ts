@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
-import { Connection } from "../../../components/kubernetes/connection";
+import { Connection } from "../../../components/shared/kubernetes/connection";
 import { certificateAuthority } from "../../../tests/support/controlPlanes";
 import { ApiClient } from "../../kubernetes/apiClient";
 

@@ -5,23 +5,26 @@ import {
   mariaDbOperatorValues,
   pdnsWebhookValues,
   powerDnsOperatorValues,
-} from "../../../components/dns/chartValues";
+} from "../../../components/galeraDns/chartValues";
 import {
   devicePluginValues,
   gpuOperatorValues,
-} from "../../../components/inference/gpuChartValues";
-import { certManagerValues } from "../../../components/platform/certManagerValues";
-import { ciliumValues } from "../../../components/platform/ciliumValues";
-import { defaultStorageClass } from "../../../components/platform/defaultStorageClass";
-import { hcloudCsiValues } from "../../../components/platform/hcloudCsiValues";
-import { localPathNodes, localPathValues } from "../../../components/platform/localPathValues";
-import { proxmoxCsiValues } from "../../../components/platform/proxmoxCsiValues";
+} from "../../../components/gpuInference/gpuChartValues";
+import { certManagerValues } from "../../../components/hybridCluster/services/certManagerValues";
+import { ciliumValues } from "../../../components/hybridCluster/services/ciliumValues";
+import { defaultStorageClass } from "../../../components/hybridCluster/services/defaultStorageClass";
+import { hcloudCsiValues } from "../../../components/hybridCluster/services/hcloudCsiValues";
+import {
+  localPathNodes,
+  localPathValues,
+} from "../../../components/hybridCluster/services/localPathValues";
+import { proxmoxCsiValues } from "../../../components/hybridCluster/services/proxmoxCsiValues";
 import { mtuChain } from "../../../config/model/network/mtuChain";
 import {
   externalSecretsValues,
   reloaderValues,
   sealedSecretsValues,
-} from "../../../components/secrets/chartValues";
+} from "../../../components/vault/secrets/chartValues";
 import { flavors } from "../../../components/vault/flavors";
 import { vaultValues } from "../../../components/vault/values";
 import type { ReleaseRequest } from "../../kubernetes/chart";

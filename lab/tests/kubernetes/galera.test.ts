@@ -1,5 +1,5 @@
-import { mariaDbSpec } from "../../../components/dns/mariaDb";
-import type { JsonObject } from "../../../config/base/json";
+import { mariaDbSpec } from "../../../components/galeraDns/mariaDb";
+import type { JsonObject } from "../../../base/json";
 import { settings } from "../../../tests/support/settings";
 import type { ApiObject } from "../../kubernetes/apiObject";
 import { galeraStep } from "../../kubernetes/galera";

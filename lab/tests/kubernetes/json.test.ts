@@ -1,4 +1,4 @@
-import { type Json, mergeJson } from "../../../config/base/json";
+import { type Json, mergeJson } from "../../../base/json";
 
 it.each<[string, Json, Json, Json]>([
   ["merge maps", { a: { b: 1, c: 2 } }, { a: { c: 3 } }, { a: { b: 1, c: 3 } }],

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { Connection } from "../../../components/kubernetes/connection";
+import { Connection } from "../../../components/shared/kubernetes/connection";
 import { nodeLabels } from "../../../config/model/nodes/labels";
 import type { NodeSettings } from "../../../config/sections/settings";
 import { toolDirectory } from "../../../simulation/installation";

@@ -6,7 +6,7 @@ import {
   objectsAt,
   textAt,
   valueAt,
-} from "../../../config/base/json";
+} from "../../../base/json";
 import { chartModel } from "../../kubernetes/models";
 import { renderModel } from "../../kubernetes/models/render";
 import type { ReleaseRequest } from "../../kubernetes/chart";

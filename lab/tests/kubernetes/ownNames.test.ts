@@ -1,4 +1,4 @@
-import { textAt } from "../../../config/base/json";
+import { textAt } from "../../../base/json";
 import type { Properties } from "../../../simulation/plugins/values";
 import { homeSettings, ownNameObjects } from "../../../tests/support/ownNames";
 import { type ApiObject, referenceTo } from "../../kubernetes/apiObject";

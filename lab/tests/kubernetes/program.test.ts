@@ -1,14 +1,14 @@
 import { Workloads } from "../../../cli/backups/data/workloads";
-import { contextOfKubeconfig } from "../../../drills/harness/commandContext";
+import { contextOfKubeconfig } from "../../../tests/drills/harness/commandContext";
 import { Application } from "../../../cli/stack/cluster/application";
-import { rejectUnfinishedRestore } from "../../../components/apps/deploymentHooks";
+import { rejectUnfinishedRestore } from "../../../platform/apps/components/deploymentHooks";
 import {
   authorityConfigMap,
   clusterMark,
   clusterMarkPath,
-} from "../../../config/base/kubernetes/clusterMark";
-import { objectAt, objectsAt, textAt } from "../../../config/base/json";
-import { features } from "../../../features";
+} from "../../../config/names/clusterMark";
+import { objectAt, objectsAt, textAt } from "../../../base/json";
+import { features } from "../../../platform/features";
 import type { Item } from "../../../simulation/plugins/inventory";
 import type { Properties } from "../../../simulation/plugins/values";
 import { exampleSections, recordStack } from "../../../tests/support/featureExamples";

@@ -1,4 +1,4 @@
-import type { JsonObject } from "../../../config/base/json";
+import type { JsonObject } from "../../../base/json";
 import type { ApiReader } from "../../kubernetes/apiClient";
 import type { ApiObject } from "../../kubernetes/apiObject";
 import { isAwaitedByHelm, missing } from "../../kubernetes/readiness";

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { replaceFile } from "../../../config/base/replaceFile";
+import { replaceFile } from "../../../base/replaceFile";
 import { readDesired } from "../../../simulation/desired";
 import { Store, writeAheadLog } from "../../../simulation/store";
 import { Changes } from "../../supervisor/changes";

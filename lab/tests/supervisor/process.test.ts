@@ -3,16 +3,16 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { root } from "../../../config/base/root";
+import { root } from "../../../base/root";
 import { descendants, stillRunning } from "../../../tests/support/processes";
 import { programNames } from "../../controlPlane/programs";
-import { until } from "../../../drills/grounds/daemons/command";
+import { until } from "../../../tests/drills/grounds/daemons/command";
 import { killControlPlane } from "../../supervisor/control";
 import { describeWithControlPlane } from "./testLab";
 
 const script = `
   require("./tools/loader/typescript.js");
-  require("./drills/grounds/controlPlane/alone.ts").startAlone(process.argv[1]).then(() => console.log("ready"));
+  require("./tests/drills/grounds/controlPlane/alone.ts").startAlone(process.argv[1]).then(() => console.log("ready"));
 `;
 
 describeWithControlPlane("a control plane", () => {

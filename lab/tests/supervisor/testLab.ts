@@ -7,7 +7,7 @@ import { type DesiredCluster, type DesiredLab, emptyLab } from "../../../simulat
 import { toolDirectory } from "../../../simulation/installation";
 import type { SimulatedNode } from "../../../simulation/simulatedNode";
 import { hangSeconds } from "../../../tests/support/hang";
-import { controlPlaneSecrets } from "../../../drills/grounds/controlPlane/newSecrets";
+import { controlPlaneSecrets } from "../../../tests/drills/grounds/controlPlane/newSecrets";
 import { programNames } from "../../controlPlane/programs";
 import { Changes } from "../../supervisor/changes";
 import { type LabStatus, readStatus } from "../../supervisor/status";

@@ -1,6 +1,6 @@
 import type { PolicyResource } from "@pulumi/policy";
-import { unknownValue } from "../../../config/base/pulumi/engineValues";
-import { textOrEmpty, valueAt } from "../../../config/base/values";
+import { unknownValue } from "../../../base/pulumi/engineValues";
+import { textOrEmpty, valueAt } from "../../../base/values";
 import {
   isSecret,
   mapChildren,

@@ -1,9 +1,9 @@
-import { parseQuantity } from "../../../config/base/quantity";
-import { isRefusal, RenderError } from "../../../config/base/render/errors";
-import { fetchChart, type FetchOptions } from "../../../config/base/render/fetchChart";
-import type { Manifest } from "../../../config/base/render/manifests";
-import { renderChart } from "../../../config/base/render/renderChart";
-import { textOrEmpty, valueAt } from "../../../config/base/values";
+import { parseQuantity } from "../../../base/quantity";
+import { isRefusal, RenderError } from "../../../base/render/errors";
+import { fetchChart, type FetchOptions } from "../../../base/render/fetchChart";
+import type { Manifest } from "../../../base/render/manifests";
+import { renderChart } from "../../../base/render/renderChart";
+import { textOrEmpty, valueAt } from "../../../base/values";
 import type { ChartRequest, Operation } from "./chartRequest";
 import { certainParts, type ReplacedValues, replaceHidden, standIn } from "./hiddenValues";
 import { judgedObjects, kindsDefinedIn, type Rendering } from "./rendering";

@@ -1,8 +1,8 @@
-import { unknownValue } from "../../../config/base/pulumi/engineValues";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import type { ChartSource } from "../../../config/base/render/chartSource";
-import { RenderError } from "../../../config/base/render/errors";
-import { isRecord, textOrEmpty, toStrings, valueAt } from "../../../config/base/values";
+import { unknownValue } from "../../../base/pulumi/engineValues";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import type { ChartSource } from "../../../base/render/chartSource";
+import { RenderError } from "../../../base/render/errors";
+import { isRecord, textOrEmpty, toStrings, valueAt } from "../../../base/values";
 import { withoutGeneratedSuffix } from "../../engine/generatedNames";
 import { isSecret, type RawInputs } from "../../engine/rawInputs";
 import { standIn, textOfAsset } from "./hiddenValues";

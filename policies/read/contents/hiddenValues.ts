@@ -1,9 +1,9 @@
 import path from "node:path";
-import { unknownValue } from "../../../config/base/pulumi/engineValues";
-import { RenderError } from "../../../config/base/render/errors";
-import { projectDirectory } from "../../../config/base/root";
-import { isRecord } from "../../../config/base/values";
-import { readLossy } from "../../../config/base/text";
+import { unknownValue } from "../../../base/pulumi/engineValues";
+import { RenderError } from "../../../base/render/errors";
+import { projectDirectory } from "../../../base/root";
+import { isRecord } from "../../../base/values";
+import { readLossy } from "../../../base/text";
 import { isAsset, isSecret, mapChildren, type RawInputs } from "../../engine/rawInputs";
 
 /* Helm gets no secret, and cannot get an unknown value. */

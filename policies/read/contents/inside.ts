@@ -1,6 +1,6 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import type { FixableError } from "../../../config/base/fixableError";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import type { FixableError } from "../../../base/fixableError";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 
 /** What the pack knows of the objects of a chart, a Kustomize directory or YAML that no provider has registered. */
 export interface Inside {

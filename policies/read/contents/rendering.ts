@@ -1,6 +1,6 @@
-import { kindsDefinedBy, withoutSchemas } from "../../../config/base/render/definedKinds";
-import { limitedManifests, type Manifest } from "../../../config/base/render/manifests";
-import { isRecord, textOrEmpty } from "../../../config/base/values";
+import { kindsDefinedBy, withoutSchemas } from "../../../base/render/definedKinds";
+import { limitedManifests, type Manifest } from "../../../base/render/manifests";
+import { isRecord, textOrEmpty } from "../../../base/values";
 import type { Inside } from "./inside";
 
 export interface Rendering extends Pick<Inside, "doubt" | "definedKinds"> {

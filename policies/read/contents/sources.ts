@@ -1,8 +1,8 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { localChart } from "../../../config/base/render/chartSource";
-import { projectDirectory } from "../../../config/base/root";
-import { textOrEmpty, valueAt } from "../../../config/base/values";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { localChart } from "../../../base/render/chartSource";
+import { projectDirectory } from "../../../base/root";
+import { textOrEmpty, valueAt } from "../../../base/values";
 import { oncePerResource } from "../../engine/oncePerResource";
 import { type RawInputs, rawInputsOf } from "../../engine/rawInputs";
 import { known } from "../../engine/unknown";

@@ -1,4 +1,4 @@
-import { elementReaders, toStrings, valueAt } from "../../../config/base/values";
+import { elementReaders, toStrings, valueAt } from "../../../base/values";
 import { known } from "../../engine/unknown";
 import { eligibleNodes, type ProgramNode } from "../placement";
 import type { NodeMachine } from "../programMachines";

@@ -1,7 +1,7 @@
 import { isIPv4 } from "node:net";
-import { contains, serviceAddress } from "../../../config/base/cidr";
-import { parseQuantity } from "../../../config/base/quantity";
-import { textOrEmpty, toStrings, valueAt } from "../../../config/base/values";
+import { contains, serviceAddress } from "../../../base/cidr";
+import { parseQuantity } from "../../../base/quantity";
+import { textOrEmpty, toStrings, valueAt } from "../../../base/values";
 import { homeRegion } from "../../../config/model/nodes/labels";
 import type { Machine } from "../machines";
 import { faultIf, noNames, type Probe } from "./fault";

@@ -1,7 +1,7 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { isExactVersion } from "../../../catalog/chartVersion";
-import { unknownValue } from "../../../config/base/pulumi/engineValues";
-import { elementReaders, textOrEmpty, valueAt } from "../../../config/base/values";
+import { isExactVersion } from "../../../base/render/chartVersion";
+import { unknownValue } from "../../../base/pulumi/engineValues";
+import { elementReaders, textOrEmpty, valueAt } from "../../../base/values";
 import { isSecret, type RawInputs } from "../../engine/rawInputs";
 import { known } from "../../engine/unknown";
 import { type ProgramObject, rawField, referredObject } from "./fluxObjects";

@@ -1,10 +1,6 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import {
-  secretSignature,
-  signatureKey,
-  unknownValue,
-} from "../../../config/base/pulumi/engineValues";
-import { isRecord, toText, valueAt } from "../../../config/base/values";
+import { secretSignature, signatureKey, unknownValue } from "../../../base/pulumi/engineValues";
+import { isRecord, toText, valueAt } from "../../../base/values";
 import { programInputs } from "../../engine/program";
 import { isSecret, mapChildren, rawInputsOf, revealed } from "../../engine/rawInputs";
 import { known } from "../../engine/unknown";

@@ -1,7 +1,7 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { unknownValue } from "../../../config/base/pulumi/engineValues";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { elementReaders, textOrEmpty, valueAt } from "../../../config/base/values";
+import { unknownValue } from "../../../base/pulumi/engineValues";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { elementReaders, textOrEmpty, valueAt } from "../../../base/values";
 import { withoutGeneratedSuffix } from "../../engine/generatedNames";
 import { programInputs } from "../../engine/program";
 import { type RawInputs, withInputs, withMarkedInputs } from "../../engine/rawInputs";

@@ -1,7 +1,7 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { unknownValue } from "../../../config/base/pulumi/engineValues";
-import { manifestsIn } from "../../../config/base/render/manifests";
-import { elementReaders, isRecord, textOrEmpty, valueAt } from "../../../config/base/values";
+import { unknownValue } from "../../../base/pulumi/engineValues";
+import { manifestsIn } from "../../../base/render/manifests";
+import { elementReaders, isRecord, textOrEmpty, valueAt } from "../../../base/values";
 import { isSecret, revealed } from "../../engine/rawInputs";
 import { known } from "../../engine/unknown";
 import { type ProgramObject, rawField, referredObject, withSecretMarks } from "./fluxObjects";

@@ -1,6 +1,6 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { textOrEmpty } from "../../../config/base/values";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { textOrEmpty } from "../../../base/values";
 import { known } from "../../engine/unknown";
 import { isOfPlatform } from "../ancestry";
 import { eachObject, type KubernetesObject, mayBeIn } from "../kubernetesObjects";

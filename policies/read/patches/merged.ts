@@ -1,4 +1,4 @@
-import { isRecord, lazyRecord, valueAt } from "../../../config/base/values";
+import { isRecord, lazyRecord, valueAt } from "../../../base/values";
 
 /** The lists whose entries the API server merges, with the key of an entry. It replaces any other list. */
 const entryKeys = new Map([

@@ -1,6 +1,6 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { valueAt } from "../../../config/base/values";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { valueAt } from "../../../base/values";
 import { allowancesIn } from "../../../config/model/storage/allowanceQuota";
 import type { Allowance } from "../../../config/model/storage/allowances";
 import { currentStack } from "../../engine/currentStack";

@@ -4,7 +4,7 @@ import { attachmentLimit, attachmentsLabel } from "../../../config/model/storage
 import { createsNodes, eligibleNodes, programNodes, toleratedNodes } from "../placement";
 import { eachMount } from "../programClaims";
 import { placeOfClaim, storageClassesOf } from "./classes";
-import { sum } from "../../../config/base/sum";
+import { sum } from "../../../base/sum";
 
 /** Volumes that the nodes of a site can attach. A node with a taint counts with the volumes that need it. */
 export function attachable(

@@ -1,6 +1,6 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { textOrEmpty, valueAt } from "../../../config/base/values";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { textOrEmpty, valueAt } from "../../../base/values";
 import { oncePerResource } from "../../engine/oncePerResource";
 import { checkEach, collectUnknowns, known, unchecked } from "../../engine/unknown";
 import { isOfHybrid } from "../ancestry";

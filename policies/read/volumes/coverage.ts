@@ -1,5 +1,5 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { valueAt } from "../../../config/base/values";
+import { valueAt } from "../../../base/values";
 import { minimumVolumeGb } from "../../../config/model/cost/quantity";
 import {
   allowanceKey,

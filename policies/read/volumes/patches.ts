@@ -1,4 +1,4 @@
-import { toText, valueAt } from "../../../config/base/values";
+import { toText, valueAt } from "../../../base/values";
 import { known } from "../../engine/unknown";
 import type { KubernetesObject } from "../kubernetesObjects";
 import { replicasIn } from "../operatorClaims";

@@ -1,7 +1,7 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { unknownValue } from "../../../config/base/pulumi/engineValues";
-import { parseQuantity } from "../../../config/base/quantity";
-import { textOrEmpty, valueAt } from "../../../config/base/values";
+import { unknownValue } from "../../../base/pulumi/engineValues";
+import { parseQuantity } from "../../../base/quantity";
+import { textOrEmpty, valueAt } from "../../../base/values";
 import { allowanceQuotaName, quotaKeys } from "../../../config/model/storage/allowanceQuota";
 import { withoutGeneratedSuffix } from "../../engine/generatedNames";
 import { shownResource } from "../../engine/namedResource";

@@ -1,7 +1,7 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { claimedGib } from "../../../config/model/cost/quantity";
 import { classKeys, eachMap, sizePaths } from "../../../config/model/cost/storageClaims";
-import { textOrEmpty, valueAt } from "../../../config/base/values";
+import { textOrEmpty, valueAt } from "../../../base/values";
 import { oncePerResource } from "../../engine/oncePerResource";
 import { collectUnknowns, known, missingIn } from "../../engine/unknown";
 import { eachObject, type KubernetesObject } from "../kubernetesObjects";

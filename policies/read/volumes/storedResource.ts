@@ -1,6 +1,6 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { maskedSecret, signatureKey, unknownValue } from "../../../config/base/pulumi/engineValues";
-import { isRecord, withoutNulls } from "../../../config/base/values";
+import { maskedSecret, signatureKey, unknownValue } from "../../../base/pulumi/engineValues";
+import { isRecord, withoutNulls } from "../../../base/values";
 import { throwingOnUnknown } from "../../engine/unknown";
 
 /** Keys that decide about claims. A secret below another key does not matter. */

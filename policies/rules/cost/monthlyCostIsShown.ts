@@ -7,7 +7,7 @@ import { priceAgeDays } from "../../../config/model/cost/lookup";
 import { hetznerPrices } from "../../../config/model/cost/hetznerPrices";
 import { programContents } from "../../read/contents/programContents";
 import { isWholeCost, programCost } from "../../read/programCost";
-import { reportFact } from "../../../config/base/pulumi/runFacts";
+import { reportFact } from "../../../config/run/runFacts";
 
 const subject = "monthly cost";
 

@@ -4,7 +4,7 @@ import { releaseRule } from "../../engine/releaseRule";
 import type { Report } from "../../engine/rule";
 import { isNameServer } from "../../engine/sitePlacement";
 import { collectUnknowns } from "../../engine/unknown";
-import { elementReaders, valueAt } from "../../../config/base/values";
+import { elementReaders, valueAt } from "../../../base/values";
 import { eachWorkload, type Workload } from "../../read/workloads";
 
 function checkVolumes({ subject, podSpec, claims }: Workload, report: Report): void {

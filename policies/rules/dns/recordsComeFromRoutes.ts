@@ -1,7 +1,7 @@
 import { checkChartValues } from "../../engine/chartValues";
 import { releaseRule } from "../../engine/releaseRule";
 import { nameList } from "../../engine/nameList";
-import { toStrings } from "../../../config/base/values";
+import { toStrings } from "../../../base/values";
 
 /**
  * A Service has an address inside the cluster. Without an owner id, ExternalDNS deletes records that it

@@ -3,7 +3,7 @@ import { eachObject } from "../../read/kubernetesObjects";
 import { releaseOf } from "../../read/releases";
 import { programRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
-import { formatJson, toStrings, textOrEmpty, valueAt } from "../../../config/base/values";
+import { formatJson, toStrings, textOrEmpty, valueAt } from "../../../base/values";
 
 const addressTypes = ["A", "AAAA", "ALIAS", "CNAME"];
 

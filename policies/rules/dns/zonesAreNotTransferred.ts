@@ -2,7 +2,7 @@ import { eachObject } from "../../read/kubernetesObjects";
 import { powerDnsSettings } from "../../read/powerDns";
 import { resourceRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
-import { formatJson, valueAt } from "../../../config/base/values";
+import { formatJson, valueAt } from "../../../base/values";
 
 const isYes = (value: string): boolean => /^(?:yes|on|true|1)$/i.test(value);
 const isSet = (value: string): boolean => value !== "";

@@ -1,7 +1,7 @@
 import { eachObject, type KubernetesObject } from "../../read/kubernetesObjects";
 import { programRule } from "../../engine/rule";
 import { checkEach } from "../../engine/unknown";
-import { elementReaders, valueAt } from "../../../config/base/values";
+import { elementReaders, valueAt } from "../../../base/values";
 
 /** Whether an object is an ACME issuer without a DNS-01 solver. */
 function provesOverHttpOnly({ kind, group, object }: KubernetesObject): boolean {

@@ -3,7 +3,7 @@ import { eachObject, type KubernetesObject } from "../../read/kubernetesObjects"
 import { nameList } from "../../engine/nameList";
 import { programRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
-import { formatJson, valueAt } from "../../../config/base/values";
+import { formatJson, valueAt } from "../../../base/values";
 
 /** Names of the issuers of an object. */
 function issuersOf({ kind, group, object }: KubernetesObject): readonly string[] {

@@ -1,6 +1,6 @@
 import { eachObject } from "../../read/kubernetesObjects";
 import { resourceRule } from "../../engine/rule";
-import { toText, valueAt } from "../../../config/base/values";
+import { toText, valueAt } from "../../../base/values";
 
 /** Flux needs the network. After a failed update of Cilium, it cannot repair it. */
 export const ciliumIsNotManagedByFlux = resourceRule(

@@ -1,7 +1,7 @@
 import { releaseOf } from "../../read/releases";
 import { releaseRule } from "../../engine/releaseRule";
-import { formatJson } from "../../../config/base/values";
-import { isOlder, minorDistance, parseVersion } from "../../../config/base/versions";
+import { formatJson } from "../../../base/values";
+import { isOlder, minorDistance, parseVersion } from "../../../base/versions";
 
 /** Whether a release has the minor version of the oldest one, and is not older. */
 const isInLine = (version: string, oldest: string): boolean =>

@@ -7,9 +7,9 @@ import { contentRule } from "../../engine/contentRule";
 import { controlPlaneAddresses } from "../../read/clusterNodes";
 import { machineDocuments, ofKind, settingAt } from "../../read/machineDocuments";
 import { resourceRule } from "../../engine/rule";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { collectUnknowns } from "../../engine/unknown";
-import { isRecord, formatJson, textOrEmpty, valueAt } from "../../../config/base/values";
+import { isRecord, formatJson, textOrEmpty, valueAt } from "../../../base/values";
 
 const virtualAddressKinds = ["Layer2VIPConfig", "HCloudVIPConfig"];
 

@@ -1,12 +1,12 @@
-import { privateRanges } from "../../../config/base/specialNetworks";
-import { homeNamespace } from "../../../config/model/network/homeAccess";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { formatJson, toStrings, valueAt } from "../../../config/base/values";
+import { privateRanges } from "../../../base/specialNetworks";
+import { homeNamespace } from "../../../config/model/network/appAccess";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { formatJson, toStrings, valueAt } from "../../../base/values";
 import { programRule } from "../../engine/rule";
 import { checkEach } from "../../engine/unknown";
 import { isWithin } from "../../read/addresses";
 import { eachObject, type KubernetesObject } from "../../read/kubernetesObjects";
-import { listAt } from "../../../config/base/lists";
+import { listAt } from "../../../base/lists";
 
 /** The namespaces and host names that only the LAN may reach. */
 interface Home {

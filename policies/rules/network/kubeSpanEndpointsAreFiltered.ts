@@ -1,7 +1,7 @@
 import { machineOf } from "../../read/machines";
 import { resourceRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
-import { formatJson, toStrings } from "../../../config/base/values";
+import { formatJson, toStrings } from "../../../base/values";
 
 /**
  * Nodes try all addresses of a peer. Addresses of pods and services lead through the tunnel itself,

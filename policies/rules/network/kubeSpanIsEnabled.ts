@@ -1,8 +1,8 @@
 import { machineDocuments, ofKind, settingAt } from "../../read/machineDocuments";
 import { resourceRule } from "../../engine/rule";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { collectUnknowns } from "../../engine/unknown";
-import { formatJson } from "../../../config/base/values";
+import { formatJson } from "../../../base/values";
 
 const serviceSwitch = ["cluster", "discovery", "registries", "service", "disabled"] as const;
 

@@ -3,9 +3,9 @@ import { isNodeMachine } from "../../read/ancestry";
 import { attachedFirewalls } from "../../read/attachedFirewalls";
 import { isCovered, opened, type PortSpan } from "../../read/firewalls";
 import { programRule } from "../../engine/rule";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { checkEach, unchecked } from "../../engine/unknown";
-import { elementReaders, valueAt } from "../../../config/base/values";
+import { elementReaders, valueAt } from "../../../base/values";
 
 function opensToEveryone(rule: unknown, span: PortSpan): boolean {
   if (valueAt(rule, "direction") !== "in") return false;

@@ -1,12 +1,12 @@
-import { privateRanges } from "../../../config/base/specialNetworks";
+import { privateRanges } from "../../../base/specialNetworks";
 import { nameList } from "../../engine/nameList";
 import { parse } from "yaml";
 import { reach } from "../../read/addresses";
 import { resourceRule } from "../../engine/rule";
 import { coreSetting } from "../../engine/siteSetting";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { checkEach, known } from "../../engine/unknown";
-import { elementReaders, isRecord, toText, valueAt } from "../../../config/base/values";
+import { elementReaders, isRecord, toText, valueAt } from "../../../base/values";
 import { isProgramResource } from "../../read/ancestry";
 
 /** API servers in a kubeconfig; none in any other text. */

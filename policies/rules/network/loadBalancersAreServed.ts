@@ -1,11 +1,11 @@
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { closedTargetPorts } from "../../read/closedTargetPorts";
 import { eachObject } from "../../read/kubernetesObjects";
 import { loadBalancerPaths } from "../../read/loadBalancerServices";
 import { releaseOf } from "../../read/releases";
 import { type Finding, type Program, programRule, type Report } from "../../engine/rule";
 import { checkEach, collectUnknowns } from "../../engine/unknown";
-import { valueAt } from "../../../config/base/values";
+import { valueAt } from "../../../base/values";
 
 const controllers =
   /^(?:hcloud-cloud-controller-manager|metallb|kube-vip(?:-cloud-provider)?|tailscale-operator)$/;

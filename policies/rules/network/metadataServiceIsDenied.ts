@@ -1,8 +1,8 @@
 import { objectsOf } from "../../read/kubernetesObjects";
 import { programRule } from "../../engine/rule";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { collectUnknowns } from "../../engine/unknown";
-import { elementReaders, isRecord, valueAt } from "../../../config/base/values";
+import { elementReaders, isRecord, valueAt } from "../../../base/values";
 
 const metadataAddress = "169.254.169.254/32";
 

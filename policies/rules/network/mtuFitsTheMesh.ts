@@ -7,7 +7,7 @@ import { programMachines } from "../../read/programMachines";
 import { releaseOf } from "../../read/releases";
 import { type Program, programRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
-import { formatJson } from "../../../config/base/values";
+import { formatJson } from "../../../base/values";
 
 function releases({ inputs }: Program) {
   return inputs.flatMap((resource) => releaseOf(resource) ?? []);

@@ -1,5 +1,5 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { elementReaders, isRecord, toText, valueAt } from "../../../config/base/values";
+import { elementReaders, isRecord, toText, valueAt } from "../../../base/values";
 import { type Program, programRule, type Report } from "../../engine/rule";
 import { isNameServer } from "../../engine/sitePlacement";
 import { known } from "../../engine/unknown";

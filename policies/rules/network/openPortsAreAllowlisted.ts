@@ -1,4 +1,4 @@
-import { minimumAdminPrefixLength } from "../../../config/base/specialNetworks";
+import { minimumAdminPrefixLength } from "../../../base/specialNetworks";
 import { ipv4AddressCount, isWithin } from "../../read/addresses";
 import {
   clusterPorts,
@@ -13,9 +13,9 @@ import {
 import { nameList } from "../../engine/nameList";
 import { programInputs } from "../../engine/program";
 import { type Finding, type Report, resourceRule, type Settings } from "../../engine/rule";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { collectUnknowns } from "../../engine/unknown";
-import { elementReaders, formatJson, toStrings, valueAt } from "../../../config/base/values";
+import { elementReaders, formatJson, toStrings, valueAt } from "../../../base/values";
 
 const thresholds = {
   publicPorts: nameList(

@@ -1,17 +1,11 @@
 import { covers } from "../../../config/model/network/gatewayListeners";
 import { issuerKeys, requestedIssuer } from "../../read/issuers";
 import { eachObject, type KubernetesObject } from "../../read/kubernetesObjects";
-import { listAt } from "../../../config/base/lists";
+import { listAt } from "../../../base/lists";
 import { type Program, programRule, type Report } from "../../engine/rule";
 import { checkEach, collectUnknowns } from "../../engine/unknown";
 import { tlsAtProxyKey } from "../../../config/model/network/gatewayListeners";
-import {
-  elementReaders,
-  formatJson,
-  textOrEmpty,
-  toStrings,
-  valueAt,
-} from "../../../config/base/values";
+import { elementReaders, formatJson, textOrEmpty, toStrings, valueAt } from "../../../base/values";
 
 const hasIssuer = (object: unknown): boolean =>
   issuerKeys.some((key) => valueAt(object, "metadata", "annotations", key) !== undefined);

@@ -2,9 +2,9 @@ import type { PolicyResource } from "@pulumi/policy";
 import { isNodeMachine } from "../../read/ancestry";
 import { attachedFirewalls } from "../../read/attachedFirewalls";
 import { isSelectedByLabel, nodeServers, refersTo } from "../../read/selectedServers";
-import { elementReaders, toStrings, valueAt } from "../../../config/base/values";
+import { elementReaders, toStrings, valueAt } from "../../../base/values";
 import { type Program, programRule, type Report } from "../../engine/rule";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { checkEach } from "../../engine/unknown";
 
 function checkServer(server: PolicyResource, report: Report): void {

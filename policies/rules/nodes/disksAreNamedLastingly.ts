@@ -1,7 +1,7 @@
 import { type MachineDocument, machineDocuments } from "../../read/machineDocuments";
 import { resourceRule } from "../../engine/rule";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { isRecord } from "../../../config/base/values";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { isRecord } from "../../../base/values";
 
 /** Device names that the kernel gives in the order of detection. */
 const passingName = /\/dev\/(?:[hsv]d[a-z]|xvd[a-z]|nvme\d)/;

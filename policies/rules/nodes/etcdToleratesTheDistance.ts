@@ -5,7 +5,7 @@ import {
 import { programMachines } from "../../read/programMachines";
 import { programRule } from "../../engine/rule";
 import { checkEach } from "../../engine/unknown";
-import { formatJson } from "../../../config/base/values";
+import { formatJson } from "../../../base/values";
 
 const etcdArgs = ["cluster", "etcd", "extraArgs"] as const;
 

@@ -1,9 +1,9 @@
 import { isNodeMachine } from "../../read/ancestry";
 import { declaresPciDevice } from "../../read/pciDevices";
 import { programRule } from "../../engine/rule";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { collectUnknowns } from "../../engine/unknown";
-import { formatJson, toText } from "../../../config/base/values";
+import { formatJson, toText } from "../../../base/values";
 
 const wanted = { deleteUnreferencedDisksOnDestroy: false, onBoot: true };
 

@@ -2,7 +2,7 @@ import { resourceRule } from "../../engine/rule";
 import { checkEach } from "../../engine/unknown";
 import { nodeOf } from "../../read/ancestry";
 import { machineOf } from "../../read/machines";
-import { formatJson, toText } from "../../../config/base/values";
+import { formatJson, toText } from "../../../base/values";
 
 /** Without a fixed name, a node can register again under another name after an upgrade. */
 export const hostNamesArePinned = resourceRule(

@@ -1,10 +1,10 @@
 import { tagOf } from "../../read/images";
 import { programMachines } from "../../read/programMachines";
 import { type Program, programRule } from "../../engine/rule";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { collectUnknowns, known } from "../../engine/unknown";
-import { formatJson, textOrEmpty, toText, valueAt } from "../../../config/base/values";
-import { parseVersion } from "../../../config/base/versions";
+import { formatJson, textOrEmpty, toText, valueAt } from "../../../base/values";
+import { parseVersion } from "../../../base/versions";
 import {
   kubeletMinorsBehind,
   supportedVersions,

@@ -1,6 +1,6 @@
 import { instanceTypeKey, instanceTypes } from "../../../config/model/nodes/labels";
 import { resourceRule } from "../../engine/rule";
-import { formatJson, valueAt } from "../../../config/base/values";
+import { formatJson, valueAt } from "../../../base/values";
 import { machineOf } from "../../read/machines";
 
 /** The installer erases the first disk that matches, and asks nothing. Servers and VMs never run it. */

@@ -2,7 +2,7 @@ import { upstreamUrlOf } from "../../../config/model/nodes/registries";
 import { machineOf } from "../../read/machines";
 import { resourceRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
-import { elementReaders, isRecord, formatJson, valueAt } from "../../../config/base/values";
+import { elementReaders, isRecord, formatJson, valueAt } from "../../../base/values";
 
 /** Endpoints of a mirror as texts. */
 const endpointsOf = (mirror: unknown): readonly string[] =>

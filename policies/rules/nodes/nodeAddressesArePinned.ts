@@ -2,13 +2,7 @@ import type { NodeMachine } from "../../read/programMachines";
 import { programMachines } from "../../read/programMachines";
 import { programRule, type Report } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
-import {
-  elementReaders,
-  isRecord,
-  formatJson,
-  toStrings,
-  valueAt,
-} from "../../../config/base/values";
+import { elementReaders, isRecord, formatJson, toStrings, valueAt } from "../../../base/values";
 
 /** Whether a value contains `dhcp: true`, as interfaces and VLANs may. */
 function asksDhcp(value: unknown): boolean {

@@ -1,8 +1,8 @@
 import { isNodeMachine } from "../../read/ancestry";
 import { resourceRule } from "../../engine/rule";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { checkEach } from "../../engine/unknown";
-import { elementReaders, valueAt } from "../../../config/base/values";
+import { elementReaders, valueAt } from "../../../base/values";
 
 const isSet = (value: unknown): boolean =>
   Array.isArray(value) ? elementReaders(value).length > 0 : value !== undefined && value !== "";

@@ -1,9 +1,9 @@
 import { installerOf, installImage } from "../../read/installers";
 import { programMachines } from "../../read/programMachines";
 import { programRule } from "../../engine/rule";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { collectUnknowns } from "../../engine/unknown";
-import { formatJson } from "../../../config/base/values";
+import { formatJson } from "../../../base/values";
 
 /** Different versions are an unfinished upgrade, and Talos supports no skipped minor version. */
 export const nodesRunOneTalosVersion = programRule(

@@ -1,13 +1,13 @@
-import { privateRanges } from "../../../config/base/specialNetworks";
+import { privateRanges } from "../../../base/specialNetworks";
 import { nameList } from "../../engine/nameList";
 import type { PolicyResource } from "@pulumi/policy";
 import { reach } from "../../read/addresses";
 import { ancestors } from "../../read/ancestry";
 import { clusterNodes, nodeSubject, nodeText } from "../../read/clusterNodes";
 import { type Report, programRule } from "../../engine/rule";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { checkEach, collectUnknowns } from "../../engine/unknown";
-import { elementReaders, formatJson, valueAt } from "../../../config/base/values";
+import { elementReaders, formatJson, valueAt } from "../../../base/values";
 
 function checkRole(node: PolicyResource, vpsWorkersAllowed: boolean, report: Report): void {
   const site = nodeText(node, "site");

@@ -1,4 +1,4 @@
-import { siteLabelKey } from "../../../config/base/kubernetes/siteLabel";
+import { siteLabelKey } from "../../../config/names/siteLabel";
 import { gpuLabelKey, instanceTypeKey, instanceTypes } from "../../../config/model/nodes/labels";
 import { installerOf, installImage } from "../../read/installers";
 import { programMachines } from "../../read/programMachines";

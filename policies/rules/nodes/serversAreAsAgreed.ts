@@ -1,9 +1,9 @@
 import { isNodeMachine } from "../../read/ancestry";
 import { nameList } from "../../engine/nameList";
 import { type Finding, programRule } from "../../engine/rule";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { collectUnknowns } from "../../engine/unknown";
-import { formatJson, valueAt } from "../../../config/base/values";
+import { formatJson, valueAt } from "../../../base/values";
 
 const anyNumber = -1;
 

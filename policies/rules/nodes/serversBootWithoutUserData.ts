@@ -1,7 +1,7 @@
 import { isNodeMachine } from "../../read/ancestry";
 import { resourceRule } from "../../engine/rule";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { formatJson } from "../../../config/base/values";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { formatJson } from "../../../base/values";
 
 /** Every pod can read user data from the metadata service, and a machine config has the keys of the cluster. */
 export const serversBootWithoutUserData = resourceRule(

@@ -3,9 +3,9 @@ import { isNodeMachine } from "../../read/ancestry";
 import { nameList } from "../../engine/nameList";
 import { programInputs } from "../../engine/program";
 import { resourceRule } from "../../engine/rule";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { collectUnknowns } from "../../engine/unknown";
-import { valueAt } from "../../../config/base/values";
+import { valueAt } from "../../../base/values";
 
 /** Role of the node that a machine belongs to. The node registers before its machine. */
 function nodeRole({ opts, props }: ResourceValidationArgs): unknown {

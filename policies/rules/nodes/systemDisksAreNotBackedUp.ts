@@ -1,8 +1,8 @@
 import { isNodeMachine } from "../../read/ancestry";
 import { resourceRule } from "../../engine/rule";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { checkEach } from "../../engine/unknown";
-import { elementReaders, formatJson, valueAt } from "../../../config/base/values";
+import { elementReaders, formatJson, valueAt } from "../../../base/values";
 
 /** During a backup, each write waits for a copy of the old block, and etcd loses its leader. */
 export const systemDisksAreNotBackedUp = resourceRule(

@@ -3,7 +3,7 @@ import type {
   ResourceValidationPolicy,
   StackValidationPolicy,
 } from "@pulumi/policy";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { isNodeMachine, isProgramResource } from "../../read/ancestry";
 import { shownResource } from "../../engine/namedResource";
 import { assumedValues, type UncheckedValue, uncheckedValues } from "../../engine/uncheckedValues";

@@ -2,7 +2,7 @@ import { repositoryOf } from "../../read/images";
 import { eligibleNodes, isOnGpu, nodeList } from "../../read/placement";
 import { eachProgramWorkload } from "../../read/programWorkloads";
 import { programRule } from "../../engine/rule";
-import { toText, valueAt } from "../../../config/base/values";
+import { toText, valueAt } from "../../../base/values";
 import { someContainer, type Workload } from "../../read/workloads";
 
 const driverImage =

@@ -2,7 +2,7 @@ import { disruptionsAllowed, eachMemberGroup } from "../../read/members";
 import { type Release, releaseOf } from "../../read/releases";
 import type { Workload } from "../../read/workloads";
 import { programRule } from "../../engine/rule";
-import { valueAt } from "../../../config/base/values";
+import { valueAt } from "../../../base/values";
 
 /** Members that mariadb-operator lets a drain evict. Its default is half of them, rounded up. */
 function evictionsByOperator({ spec, replicas }: Workload): number | undefined {

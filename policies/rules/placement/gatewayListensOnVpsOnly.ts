@@ -1,9 +1,9 @@
-import { siteLabelKey } from "../../../config/base/kubernetes/siteLabel";
+import { siteLabelKey } from "../../../config/names/siteLabel";
 import { type Release, releaseOf } from "../../read/releases";
 import { releaseRule } from "../../engine/releaseRule";
 import type { Report } from "../../engine/rule";
 import { entrySetting } from "../../engine/siteSetting";
-import { isRecord, formatJson } from "../../../config/base/values";
+import { isRecord, formatJson } from "../../../base/values";
 
 const isOnHosts = (cilium: Release): boolean =>
   cilium.value("gatewayAPI.hostNetwork.enabled") === true;

@@ -4,9 +4,9 @@ import { currentStack } from "../../engine/currentStack";
 import { nodeOf } from "../../read/ancestry";
 import { declaresPciDevice } from "../../read/pciDevices";
 import { type Program, programRule, type Report } from "../../engine/rule";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { collectUnknowns, unchecked } from "../../engine/unknown";
-import { elementReaders, textOrEmpty, toText, valueAt } from "../../../config/base/values";
+import { elementReaders, textOrEmpty, toText, valueAt } from "../../../base/values";
 
 /** A PCI device of a VM. */
 interface Device {

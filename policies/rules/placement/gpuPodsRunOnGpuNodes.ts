@@ -4,9 +4,9 @@ import { featureOf } from "../../read/ancestry";
 import { eligibleNodes, isOnGpu, nodeList, type ProgramNode } from "../../read/placement";
 import { eachProgramWorkload } from "../../read/programWorkloads";
 import { contentRule } from "../../engine/contentRule";
-import { gpuRuntimeName } from "../../../config/model/apps/names";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { toText, valueAt } from "../../../config/base/values";
+import { gpuRuntimeName } from "../../../platform/apps/model/names";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { toText, valueAt } from "../../../base/values";
 import { someContainer, type Workload } from "../../read/workloads";
 import type { Program } from "../../engine/rule";
 

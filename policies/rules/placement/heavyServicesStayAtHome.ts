@@ -2,7 +2,7 @@ import type { ResourceValidationArgs } from "@pulumi/policy";
 import { isOfPlatform } from "../../read/ancestry";
 import { nameList } from "../../engine/nameList";
 import { contentRule } from "../../engine/contentRule";
-import { sum } from "../../../config/base/sum";
+import { sum } from "../../../base/sum";
 import {
   anywhere,
   type Belonging,

@@ -3,7 +3,7 @@ import { eachProgramWorkload } from "../../read/programWorkloads";
 import { releaseOf } from "../../read/releases";
 import { type Program, programRule } from "../../engine/rule";
 import { entrySetting } from "../../engine/siteSetting";
-import { isRecord } from "../../../config/base/values";
+import { isRecord } from "../../../base/values";
 import { takesPort } from "../../engine/sitePlacement";
 import { checkEach } from "../../engine/unknown";
 

@@ -1,8 +1,8 @@
-import { siteLabelKey } from "../../../config/base/kubernetes/siteLabel";
+import { siteLabelKey } from "../../../config/names/siteLabel";
 import { instanceTypeKey, instanceTypes } from "../../../config/model/nodes/labels";
 import { type NodeMachine, programMachines } from "../../read/programMachines";
 import { programRule, type Report } from "../../engine/rule";
-import { formatJson } from "../../../config/base/values";
+import { formatJson } from "../../../base/values";
 import { checkEach } from "../../engine/unknown";
 
 /** The first one is named in messages. */

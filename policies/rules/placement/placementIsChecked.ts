@@ -1,6 +1,6 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { textOrEmpty, valueAt } from "../../../config/base/values";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { textOrEmpty, valueAt } from "../../../base/values";
 import { contentRule } from "../../engine/contentRule";
 import { isNodeMachine, isOfHybrid } from "../../read/ancestry";
 import { eachObject, type KubernetesObject } from "../../read/kubernetesObjects";

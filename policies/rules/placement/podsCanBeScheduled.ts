@@ -5,7 +5,7 @@ import { mountedClaims } from "../../read/programClaims";
 import { eachProgramWorkload } from "../../read/programWorkloads";
 import { contentRule } from "../../engine/contentRule";
 import type { Program, Report } from "../../engine/rule";
-import { isRecord, formatJson, valueAt } from "../../../config/base/values";
+import { isRecord, formatJson, valueAt } from "../../../base/values";
 import type { Workload } from "../../read/workloads";
 
 /** The field that decides the placement of a pod, and its value. */

@@ -1,9 +1,9 @@
-import { textOrEmpty, toStrings, valueAt } from "../../../config/base/values";
+import { textOrEmpty, toStrings, valueAt } from "../../../base/values";
 import { contentRule } from "../../engine/contentRule";
 import type { Program, Report } from "../../engine/rule";
 import { checkEach, collectUnknowns, known } from "../../engine/unknown";
 import { isOfHybrid } from "../../read/ancestry";
-import { listAt } from "../../../config/base/lists";
+import { listAt } from "../../../base/lists";
 import { createsNodes, nodeList, required } from "../../read/placement";
 import { patchesOn } from "../../read/patches/changes";
 import { blockingConstraints } from "../../read/podConstraints";

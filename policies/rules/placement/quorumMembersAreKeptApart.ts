@@ -2,7 +2,7 @@ import { eachMemberGroup } from "../../read/members";
 import { hostLabel } from "../../read/placement";
 import { antiAffinityTerms, termSelects } from "../../read/podSelectors";
 import { contentRule } from "../../engine/contentRule";
-import { valueAt } from "../../../config/base/values";
+import { valueAt } from "../../../base/values";
 
 /** Two members on one node fail together, and with them the majority. */
 export const quorumMembersAreKeptApart = contentRule(

@@ -1,6 +1,6 @@
 import { releaseRule } from "../../engine/releaseRule";
 import type { Report } from "../../engine/rule";
-import { formatJson } from "../../../config/base/values";
+import { formatJson } from "../../../base/values";
 import { vaultRelease } from "../../read/vaultCharts";
 import { checkEach } from "../../engine/unknown";
 import type { Release } from "../../read/releases";

@@ -1,4 +1,4 @@
-import { isRecord, valueAt } from "../../../config/base/values";
+import { isRecord, valueAt } from "../../../base/values";
 import { contentRule } from "../../engine/contentRule";
 import { possibleNodes } from "../../engine/sitePlacement";
 import { prefersSite, required } from "../../read/placement";

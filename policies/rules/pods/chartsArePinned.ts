@@ -1,12 +1,12 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { isExactVersion, requestedVersion } from "../../../catalog/chartVersion";
-import { localChart } from "../../../config/base/render/chartSource";
-import { projectDirectory } from "../../../config/base/root";
+import { isExactVersion, requestedVersion } from "../../../base/render/chartVersion";
+import { localChart } from "../../../base/render/chartSource";
+import { projectDirectory } from "../../../base/root";
 import { locationInputs } from "../../read/contents/sources";
 import { releaseOf } from "../../read/releases";
 import { releaseRule } from "../../engine/releaseRule";
 import { collectUnknowns } from "../../engine/unknown";
-import { formatJson, textOrEmpty } from "../../../config/base/values";
+import { formatJson, textOrEmpty } from "../../../base/values";
 
 /** A folder, an archive or the URL of an archive is one chart. The provider ignores the version there. */
 function hasNoChoice(inputs: ResourceValidationArgs["props"]): boolean {

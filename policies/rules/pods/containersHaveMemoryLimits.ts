@@ -1,5 +1,5 @@
 import { releaseRule } from "../../engine/releaseRule";
-import { valueAt } from "../../../config/base/values";
+import { valueAt } from "../../../base/values";
 import { eachContainer, eachWorkload } from "../../read/workloads";
 
 /** When memory is short, Talos kills pods with a container without a memory limit first. */

@@ -11,7 +11,7 @@ import { nameList } from "../../engine/nameList";
 import { releaseRule } from "../../engine/releaseRule";
 import type { Report, Settings } from "../../engine/rule";
 import { checkEach, collectUnknowns } from "../../engine/unknown";
-import { elementReaders, toStrings, toText, valueAt } from "../../../config/base/values";
+import { elementReaders, toStrings, toText, valueAt } from "../../../base/values";
 import { eachContainer, eachWorkload, type Workload } from "../../read/workloads";
 
 const thresholds = {

@@ -3,7 +3,7 @@ import { releaseOf } from "../../read/releases";
 import { releaseRule } from "../../engine/releaseRule";
 import type { Report } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
-import { formatJson, valueAt } from "../../../config/base/values";
+import { formatJson, valueAt } from "../../../base/values";
 import { eachContainer, eachWorkload, type Workload } from "../../read/workloads";
 
 function checkWorkload({ subject, chart, kind, podSpec }: Workload, report: Report): void {

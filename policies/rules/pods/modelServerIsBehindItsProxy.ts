@@ -1,11 +1,11 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { repositoryOf } from "../../read/images";
 import { eachObject } from "../../read/kubernetesObjects";
-import { listAt } from "../../../config/base/lists";
+import { listAt } from "../../../base/lists";
 import { releaseRule } from "../../engine/releaseRule";
 import type { Report } from "../../engine/rule";
 import { checkEach, collectUnknowns } from "../../engine/unknown";
-import { elementReaders, formatJson, valueAt } from "../../../config/base/values";
+import { elementReaders, formatJson, valueAt } from "../../../base/values";
 import { eachContainer, eachWorkload } from "../../read/workloads";
 
 const hostVariable = "OLLAMA_HOST";

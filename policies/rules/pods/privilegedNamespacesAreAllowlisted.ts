@@ -2,7 +2,7 @@ import { appOf, featureOf, isOfVaultWithCsi } from "../../read/ancestry";
 import { eachObject } from "../../read/kubernetesObjects";
 import { nameList } from "../../engine/nameList";
 import { resourceRule } from "../../engine/rule";
-import { formatJson, valueAt } from "../../../config/base/values";
+import { formatJson, valueAt } from "../../../base/values";
 
 const enforceLabel = "pod-security.kubernetes.io/enforce";
 

@@ -1,7 +1,7 @@
 import { mountedClaims } from "../../read/programClaims";
 import { eachProgramWorkload } from "../../read/programWorkloads";
 import { programRule } from "../../engine/rule";
-import { formatJson, toStrings, valueAt } from "../../../config/base/values";
+import { formatJson, toStrings, valueAt } from "../../../base/values";
 
 /** Whether a volume can be mounted on one node only. */
 function isSingle(spec: unknown): boolean {

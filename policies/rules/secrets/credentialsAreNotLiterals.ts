@@ -4,16 +4,16 @@ import { isSecretAt } from "../../engine/secretMarks";
 import { releaseOf } from "../../read/releases";
 import { releaseRule } from "../../engine/releaseRule";
 import { checkEach, collectUnknowns } from "../../engine/unknown";
-import { referencesIn } from "../../../config/model/apps/variables";
-import { elementReaders, isRecord, toStrings, toText, valueAt } from "../../../config/base/values";
+import { referencesIn } from "../../../platform/apps/model/variables";
+import { elementReaders, isRecord, toStrings, toText, valueAt } from "../../../base/values";
 import { eachContainer, eachWorkload } from "../../read/workloads";
 import { credentialsIn } from "../../read/patchCredentials";
 import { machineDocuments } from "../../read/machineDocuments";
 import { fileWithLiteral } from "../../read/sourceLiterals";
 import { currentStack } from "../../engine/currentStack";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { isSimulated } from "../../../config/base/pulumi/simulatedRun";
-import { dummySetting, holdsEncrypted } from "../../../config/base/secrets/encryptedValues";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { isSimulated } from "../../../config/run/simulatedRun";
+import { dummySetting, holdsEncrypted } from "../../../base/secrets/encryptedValues";
 
 /** An offline preview and the lab have a dummy in place of each encrypted value. */
 const isEncrypted = (text: string): boolean =>

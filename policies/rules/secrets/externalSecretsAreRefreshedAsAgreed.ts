@@ -2,7 +2,7 @@ import { objectsOf } from "../../read/kubernetesObjects";
 import { nameList } from "../../engine/nameList";
 import { resourceRule } from "../../engine/rule";
 import { known } from "../../engine/unknown";
-import { formatJson, valueAt } from "../../../config/base/values";
+import { formatJson, valueAt } from "../../../base/values";
 
 /** "8760h", "8760h0m0s" and "1m" in seconds; undefined for anything else. */
 function seconds(duration: unknown): number | undefined {

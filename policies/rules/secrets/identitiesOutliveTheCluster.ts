@@ -1,7 +1,7 @@
 import type { PolicyResource } from "@pulumi/policy";
 import { ancestorOfType } from "../../read/ancestry";
 import { programRule } from "../../engine/rule";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 
 /** Machine secrets, and every resource of PersistentAuth. */
 function isIdentity(resource: PolicyResource): boolean {

@@ -1,10 +1,10 @@
-import { variablesSecret } from "../../../config/model/apps/external";
+import { variablesSecret } from "../../../platform/apps/model/external";
 import { appOf, isProgramResource } from "../../read/ancestry";
 import { eachObject } from "../../read/kubernetesObjects";
 import { resourceRule } from "../../engine/rule";
 import { fileWithLiteral } from "../../read/sourceLiterals";
 import { known } from "../../engine/unknown";
-import { isRecord, valueAt } from "../../../config/base/values";
+import { isRecord, valueAt } from "../../../base/values";
 
 /** Keys whose values are not credentials. */
 const plainKey =

@@ -1,5 +1,5 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { sum } from "../../../config/base/sum";
+import { sum } from "../../../base/sum";
 import { allowanceKey, type NamespaceRoom } from "../../../config/model/storage/allowances";
 import { contentRule } from "../../engine/contentRule";
 import { stableSubject } from "../../engine/generatedNames";

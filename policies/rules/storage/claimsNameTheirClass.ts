@@ -1,6 +1,6 @@
 import { classOf, eachClaim } from "../../read/programClaims";
 import { objectRule } from "../../engine/contentRule";
-import { valueAt } from "../../../config/base/values";
+import { valueAt } from "../../../base/values";
 
 /** Which class is the default can change, and then new volumes are on another site. */
 export const claimsNameTheirClass = objectRule(

@@ -1,4 +1,4 @@
-import { sum } from "../../../config/base/sum";
+import { sum } from "../../../base/sum";
 import { attachmentLimit } from "../../../config/model/storage/volumeAttachments";
 import type { ClassPlace } from "../../read/programClaims";
 import { attachable, moreAttachments, moveHome } from "../../read/volumes/attachable";

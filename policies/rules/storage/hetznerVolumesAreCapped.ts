@@ -13,7 +13,7 @@ import { isOpaqueRelease } from "../../read/contents/sources";
 import { aboveCap, hetznerVolumes } from "../../read/hetznerVolumes";
 import { attachable, moreAttachments, moveHome } from "../../read/volumes/attachable";
 import { requestersOf } from "../../read/volumes/requests";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 
 const texts = {
   name: "hetzner-volumes-are-capped",

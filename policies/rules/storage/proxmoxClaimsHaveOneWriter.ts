@@ -1,7 +1,7 @@
 import { classOf, eachProgramClaim } from "../../read/programClaims";
 import { withClassPlaces } from "../../read/volumes/classes";
 import { contentRule } from "../../engine/contentRule";
-import { formatJson, toStrings, valueAt } from "../../../config/base/values";
+import { formatJson, toStrings, valueAt } from "../../../base/values";
 
 const singleWriterModes = ["ReadWriteOnce", "ReadWriteOncePod"];
 

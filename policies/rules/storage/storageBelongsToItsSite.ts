@@ -19,7 +19,7 @@ import { eachProgramWorkload } from "../../read/programWorkloads";
 import { releaseOf } from "../../read/releases";
 import { contentRule } from "../../engine/contentRule";
 import { known, collectUnknowns } from "../../engine/unknown";
-import { valueAt } from "../../../config/base/values";
+import { valueAt } from "../../../base/values";
 import { withClassPlaces } from "../../read/volumes/classes";
 import type { Workload } from "../../read/workloads";
 import type { Finding, Program, Report } from "../../engine/rule";

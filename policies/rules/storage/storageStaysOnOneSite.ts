@@ -2,7 +2,7 @@ import { nameList } from "../../engine/nameList";
 import { eachClass, knownProvisioners, type MadeClass } from "../../read/programClaims";
 import { objectRule } from "../../engine/contentRule";
 import { collectUnknowns } from "../../engine/unknown";
-import { formatJson } from "../../../config/base/values";
+import { formatJson } from "../../../base/values";
 import type { Report } from "../../engine/rule";
 
 /** Drivers that write every block to several nodes. */

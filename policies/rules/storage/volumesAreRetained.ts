@@ -2,8 +2,8 @@ import type { ResourceValidationArgs } from "@pulumi/policy";
 import { eachObject, type KubernetesObject } from "../../read/kubernetesObjects";
 import { eachClass } from "../../read/programClaims";
 import { objectRule } from "../../engine/contentRule";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { formatJson, valueAt } from "../../../config/base/values";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { formatJson, valueAt } from "../../../base/values";
 import { checkEach } from "../../engine/unknown";
 import type { Report } from "../../engine/rule";
 

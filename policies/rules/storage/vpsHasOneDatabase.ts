@@ -5,7 +5,7 @@ import { classOf, type ClassPlace, eachClaim, mountedClaims } from "../../read/p
 import { withClassPlaces } from "../../read/volumes/classes";
 import { contentRule } from "../../engine/contentRule";
 import { collectUnknowns } from "../../engine/unknown";
-import { toText, valueAt } from "../../../config/base/values";
+import { toText, valueAt } from "../../../base/values";
 import { eachWorkload, someContainer, type Workload } from "../../read/workloads";
 
 const postgresImage = /(?:^|\/)(?:postgres(?:ql)?|pgvector)$/;

@@ -6,7 +6,7 @@ import {
   objectAt,
   objectsAt,
   textAt,
-} from "../../../config/base/json";
+} from "../../../base/json";
 import { imageIdOf } from "../../hetzner/catalogue";
 import { type HetznerCloud, invalidInput, type Kind } from "../../hetzner/cloud";
 import { createFirewall, setFirewallRules } from "../../hetzner/firewalls";

@@ -1,4 +1,4 @@
-import type { JsonObject } from "../../../config/base/json";
+import type { JsonObject } from "../../../base/json";
 import { hetznerLocation } from "../../../config/sections/node";
 import { hetznerPrices } from "../../../config/model/cost/hetznerPrices";
 import { serverPrice } from "../../../config/model/cost/lookup";

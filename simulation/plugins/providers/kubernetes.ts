@@ -1,4 +1,4 @@
-import { withoutEmptyValues } from "../../../config/base/kubernetes/emptyValues";
+import { withoutEmptyValues } from "../../../base/kubernetes/emptyValues";
 import { type ProviderModel, type ResourceModel } from "../model";
 import { isProperties, type Properties, reveal } from "../values";
 import { replacedOn } from "./kubernetes/replacements";

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import type { MachineVendor } from "../../machine";
 import { machineVendors } from "../../machineVendors";
 import { setting } from "../../settings";

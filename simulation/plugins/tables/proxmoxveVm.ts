@@ -1,4 +1,4 @@
-import { splitWords } from "../../../config/base/splitWords";
+import { splitWords } from "../../../base/splitWords";
 import { type ResourceBehavior, properties } from "./table";
 
 export const vmBehavior: ResourceBehavior = {

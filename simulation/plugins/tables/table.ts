@@ -1,4 +1,4 @@
-import { splitWords } from "../../../config/base/splitWords";
+import { splitWords } from "../../../base/splitWords";
 import type { Properties, Value } from "../values";
 
 type Scalar = "boolean" | "integer" | "number" | "string";

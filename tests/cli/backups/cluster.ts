@@ -1,13 +1,13 @@
 import type { Backup, Holder } from "../../../cli/backups/data/holder";
 import { Progress } from "../../../cli/base/terminal/progress";
 import type { StackContext } from "../../../cli/stack/context";
-import { deploymentSpec } from "../../../components/apps/pod";
-import { backupJob, restoreJob } from "../../../components/apps/volumeBackup";
-import { appsIn } from "../../../config/model/apps/resolved";
-import { type JsonObject, objectAt, objectsAt } from "../../../config/base/json";
+import { deploymentSpec } from "../../../platform/apps/components/pod";
+import { backupJob, restoreJob } from "../../../platform/apps/components/volumeBackup";
+import { appsIn } from "../../../platform/apps/model/resolved";
+import { type JsonObject, objectAt, objectsAt } from "../../../base/json";
 import type { Settings } from "../../../config/sections/settings";
 import { validate } from "../../../platform/settings/validate";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import {
   deployedProject,
   FakeCluster,

@@ -1,6 +1,6 @@
 import { platform } from "../../../cli/backups/data/platform";
-import { type JsonObject, objectsAt } from "../../../config/base/json";
-import { objectsJob } from "../../../config/model/backups/objects";
+import { type JsonObject, objectsAt } from "../../../base/json";
+import { objectsJob } from "../../../platform/backups/model/objects";
 import { backupNamespace } from "../../../config/model/backups/volumeServers";
 import { closeFakes } from "../../support/fakeCluster";
 import { BackupCluster, bucket, wiki } from "./cluster";

@@ -12,8 +12,8 @@ import {
 import path from "node:path";
 import { Header, type HeaderData } from "tar";
 import { confirmation } from "../../../cli/commands/app/copy/streams";
-import { reportsPath } from "../../../config/model/backups/reports";
-import { type JsonObject, objectAt, objectsAt } from "../../../config/base/json";
+import { reportsPath } from "../../../platform/backups/model/reports";
+import { type JsonObject, objectAt, objectsAt } from "../../../base/json";
 import { closeFakes } from "../../support/fakeCluster";
 import { project } from "../appProject";
 import { bucket, wiki } from "./cluster";

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { findDamageScript } from "../../../components/backup/scripts";
+import { findDamageScript } from "../../../platform/backups/components/scripts";
 
 const [missing, unread] = ["a".repeat(64), "b".repeat(64)];
 

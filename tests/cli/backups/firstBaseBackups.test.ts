@@ -1,9 +1,9 @@
 import type { Backup } from "../../../cli/backups/data/holder";
 import type { PlannedResource } from "../../../cli/deploy/guard/plan";
 import { backUpInNewPlace } from "../../../cli/deploy/up/firstBaseBackups";
-import { movesArchive } from "../../../config/deployed/state/archive";
-import { ApiError } from "../../../components/kubernetes/connection";
-import { objectStore } from "../../../features/postgres/backups";
+import { movesArchive } from "../../../platform/backups/model/deployedArchive";
+import { ApiError } from "../../../components/shared/kubernetes/connection";
+import { objectStore } from "../../../platform/features/postgres/backups";
 import { recordedText } from "../../support/recordedState";
 import { fakeContext } from "../../support/runHybrid";
 

@@ -11,7 +11,7 @@ import { statusScreen } from "../../../cli/health/status/screen";
 import { Application } from "../../../cli/stack/cluster/application";
 import { extended, type StackContext } from "../../../cli/stack/context";
 import { backupNamespace } from "../../../config/model/backups/volumeServers";
-import { type Json, objectAt, textAt } from "../../../config/base/json";
+import { type Json, objectAt, textAt } from "../../../base/json";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import { closeFakes } from "../../support/fakeCluster";
 import { recordedFile, recordedText, releasesWith } from "../../support/recordedState";

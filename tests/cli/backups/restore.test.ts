@@ -10,9 +10,9 @@ import {
 } from "../../../cli/commands/app/backup/restoreApp";
 import { Application } from "../../../cli/stack/cluster/application";
 import { extended } from "../../../cli/stack/context";
-import * as scripts from "../../../components/apps/backupScripts";
-import { backupLabel } from "../../../components/backup/names";
-import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import * as scripts from "../../../platform/apps/components/backupScripts";
+import { backupLabel } from "../../../platform/backups/components/names";
+import { type JsonObject, objectsAt, textAt, valueAt } from "../../../base/json";
 import { closeFakes } from "../../support/fakeCluster";
 import { databasePod } from "../../support/lostDatabase";
 import { fakeMachine } from "../../support/runHybrid";

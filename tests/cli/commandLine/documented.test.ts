@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { commands } from "../../../cli/commandLine/commands";
-import { root } from "../../../config/base/root";
+import { root } from "../../../base/root";
 import { parseWords, wordsOf } from "../../support/commandLine";
 
 const texts = globSync(
@@ -9,7 +9,7 @@ const texts = globSync(
     "{README,CONTRIBUTING}.md",
     "*.yaml",
     "{docs,examples,policies}/**/*.{md,yml,yaml}",
-    "{cli,components,config,drills,features,lab,migrations,policies,simulation}/**/*.ts",
+    "{base,cli,components,config,lab,migrations,platform,policies,simulation,tests/drills}/**/*.ts",
   ],
   { cwd: root, exclude: (name) => /(^|\/)(node_modules|tests)$/.test(name) },
 ).map((file) => ({ file, text: readFileSync(path.join(root, file), "utf8") }));

@@ -2,8 +2,8 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } fro
 import { writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { run, runSync } from "../../../config/base/processes";
-import { program, root } from "../../../config/base/root";
+import { run, runSync } from "../../../base/processes";
+import { program, root } from "../../../base/root";
 import { offlineEnvironment } from "../../../simulation/engine/offlineEnvironment";
 
 /* `hybrid` as a process, with the real Pulumi CLI, in a project on a small tmpfs without a free block. */

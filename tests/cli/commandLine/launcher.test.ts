@@ -3,8 +3,8 @@ import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } fro
 import { utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { run as runProgram } from "../../../config/base/processes";
-import { program, root } from "../../../config/base/root";
+import { run as runProgram } from "../../../base/processes";
+import { program, root } from "../../../base/root";
 import { engines } from "../../../package.json";
 
 /* ./hybrid in a clone whose Makefile and Node.js only print what they do. */

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { exampleText } from "../../support/examples";
 import { closeFakes, fakeProject, fakeStackFile } from "../../support/fakeCluster";
 import { runHybrid } from "../../support/runHybrid";

@@ -4,7 +4,7 @@ import path from "node:path";
 import { isCommand, type ParsedCommand } from "../../../cli/base/command/parser";
 import { commands } from "../../../cli/commandLine/commands";
 import { commandPage, commandReference } from "../../../cli/schema/commandReference";
-import { root } from "../../../config/base/root";
+import { root } from "../../../base/root";
 import { parseWords, wordsOf } from "../../support/commandLine";
 
 const parse = (line: string) => parseWords(wordsOf(line).slice(1));
@@ -46,8 +46,8 @@ it.each(["hybrid secret --help", "hybrid help state"])(
 
 it("lists every command in its help, and the commands of every feature", () => {
   const { stdout } = parse("hybrid --help");
-  const withCommands = globSync("features/*/command.ts", { cwd: root }).map((file) =>
-    path.basename(path.dirname(file)),
+  const withCommands = globSync("features/*/command.ts", { cwd: path.join(root, "platform") }).map(
+    (file) => path.basename(path.dirname(file)),
   );
   expect(withCommands).toContain("login");
   const names = [

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { labFile } from "../../../cli/commands/lab/run";
 import { selectStack } from "../../../cli/stack/selectStack";
-import { program, root } from "../../../config/base/root";
+import { program, root } from "../../../base/root";
 import { offlineEnvironment } from "../../../simulation/engine/offlineEnvironment";
 
 /* `hybrid` as a process, with the real Pulumi CLI, in a project with the stacks mine and lab. */

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { root } from "../../../config/base/root";
+import { root } from "../../../base/root";
 
 it("ends a command while a connection is still being opened, or is opened again", () => {
   const script = `

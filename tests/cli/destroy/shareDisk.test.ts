@@ -5,7 +5,7 @@ import { planMachine, resetMachine } from "../../../cli/commands/replace-node/ow
 import type { NodeContext } from "../../../cli/deploy/nodes/context";
 import type { StackContext } from "../../../cli/stack/context";
 import { machineKeysOf } from "../../../config/deployed/state/nodes";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { sharedVolumeSpec } from "../../../config/model/storage/sharedVolume";
 import {
   content,

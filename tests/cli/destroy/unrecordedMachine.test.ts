@@ -1,7 +1,7 @@
 import { machinesIn } from "../../../cli/commands/destroy/machines";
 import type { Resource } from "../../../cli/stack/state/resources";
 import type { MachineAnswer } from "../../../cli/stack/vendors/machines";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import type { NodeSettings } from "../../../config/sections/settings";
 
 const pc = { name: "pc", address: "192.0.2.5", mac: "02:00:00:00:00:01" };

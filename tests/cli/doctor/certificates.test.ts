@@ -4,7 +4,7 @@ import path from "node:path";
 import {
   type AdministratorFiles,
   administratorFiles,
-} from "../../../components/certificates/administratorFiles";
+} from "../../../components/shared/certificates/administratorFiles";
 import { authorityEnd, machineSecrets } from "../../support/machineSecrets";
 import { settings } from "../../support/settings";
 import { checkContext, runCheck } from "./checkContext";

@@ -4,7 +4,7 @@ import { type CheckResult, runChecks } from "../../../cli/health/checks/runCheck
 import { coreChecks } from "../../../cli/health/doctor";
 import { extended, type StackContext } from "../../../cli/stack/context";
 import { StackState } from "../../../cli/stack/state/stackState";
-import { root } from "../../../config/base/root";
+import { root } from "../../../base/root";
 import { type Answer, fakePulumi } from "../../support/fakePulumi";
 import { fakeContext, fakeMachine, hetznerAt } from "../../support/runHybrid";
 import { type Overrides, settings, type SettingsInput } from "../../support/settings";

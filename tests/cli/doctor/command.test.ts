@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { program } from "../../../config/base/root";
+import { program } from "../../../base/root";
 import { offlineEnvironment } from "../../../simulation/engine/offlineEnvironment";
 import { finished, root } from "../../support/engine";
 import { VendorStub } from "./vendorStub";

@@ -1,5 +1,5 @@
-import type { StateResource } from "../../../config/base/pulumi/state";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import type { StateResource } from "../../../base/pulumi/state";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import type { FakeCluster } from "../../support/fakeCluster";
 import { pulumiProgram, stateText } from "../../support/fakePulumi";
 import type { FakeProgram } from "../../support/runHybrid";

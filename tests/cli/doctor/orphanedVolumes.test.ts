@@ -3,7 +3,7 @@ import {
   proxmoxDisks,
   unusedDisks,
 } from "../../../cli/health/doctor/orphanedVolumes";
-import type { JsonObject } from "../../../config/base/json";
+import type { JsonObject } from "../../../base/json";
 import fc from "../../support/properties";
 import { checkContext, outcomes, runCheck, secrets } from "./checkContext";
 import { VendorStub, type World } from "./vendorStub";

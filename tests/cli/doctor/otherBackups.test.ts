@@ -1,9 +1,9 @@
 import type { CheckContext } from "../../../cli/health/checks/check";
 import { appBackups } from "../../../cli/health/doctor/appBackups";
 import { extended } from "../../../cli/stack/context";
-import { backupLabel } from "../../../components/backup/names";
-import { reportsPath } from "../../../config/model/backups/reports";
-import type { Json, JsonObject } from "../../../config/base/json";
+import { backupLabel } from "../../../platform/backups/components/names";
+import { reportsPath } from "../../../platform/backups/model/reports";
+import type { Json, JsonObject } from "../../../base/json";
 import { closeFakes } from "../../support/fakeCluster";
 import { ago } from "../../support/statusCluster";
 import { BackupCluster, bucket } from "../backups/cluster";

@@ -1,6 +1,6 @@
-import { root } from "../../../config/base/root";
-import { readStackFile } from "../../../config/file/stackFile";
-import { parseSettings } from "../../../config/stackSettings";
+import { root } from "../../../base/root";
+import { readStackFile } from "../../../platform/stackFile/stackFile";
+import { parseSettings } from "../../../platform/stackFile/stackSettings";
 import { checkContext, outcomes, runCheck } from "./checkContext";
 
 const example = readStackFile(root, "prod");

@@ -1,6 +1,6 @@
 import { stringify } from "yaml";
-import { clientCertificate } from "../../../components/certificates/clientCertificate";
-import { validFor } from "../../../components/certificates/validity";
+import { clientCertificate } from "../../../components/shared/certificates/clientCertificate";
+import { validFor } from "../../../components/shared/certificates/validity";
 import { certificateAuthority, ed25519, startControlPlane } from "../../support/controlPlanes";
 import { checkContext, runCheck } from "./checkContext";
 

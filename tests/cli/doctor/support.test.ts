@@ -1,6 +1,6 @@
 import { defaultVersions } from "../../../catalog/images";
 import { exitCode } from "../../../cli/health/checks/runChecks";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { newestTalos, talosctlFor } from "../../../catalog/talosVersions";
 import { stateText } from "../../support/fakePulumi";
 import { ran } from "../../support/runHybrid";

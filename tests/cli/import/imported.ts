@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse } from "yaml";
 import { optionWords } from "../../support/optionWords";
-import { root } from "../../../config/base/root";
-import { parseStackFile } from "../../../config/file/stackText";
+import { root } from "../../../base/root";
+import { parseStackFile } from "../../../platform/stackFile/stackText";
 import { validate } from "../../../platform/settings/validate";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import { type CommandInput, runHybrid } from "../../support/runHybrid";
 
 export type Entry = Readonly<Record<string, unknown>>;

@@ -10,7 +10,7 @@ import {
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse } from "yaml";
-import { PassphraseCipher } from "../../../config/base/secrets/passphraseCipher";
+import { PassphraseCipher } from "../../../base/secrets/passphraseCipher";
 import { type Entry, type Files, type Options, runImport, writeFiles } from "./imported";
 
 // A million rounds take a second for each import.

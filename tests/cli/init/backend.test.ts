@@ -5,7 +5,7 @@ import { formatSheet, parseSheet, restoreSteps } from "../../../cli/backups/shee
 import { backendFilesRemote } from "../../../cli/backups/state/locks";
 import { askBackend, Stacks } from "../../../cli/deploy/interview/backend";
 import { Interview } from "../../../cli/deploy/interview/interview";
-import { root } from "../../../config/base/root";
+import { root } from "../../../base/root";
 import { fakeContext, fakeMachine } from "../../support/runHybrid";
 
 const directory = mkdtempSync(path.join(tmpdir(), "hybrid-backend-"));

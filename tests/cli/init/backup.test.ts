@@ -5,8 +5,8 @@ import { askBackup } from "../../../cli/commands/init/backup";
 import { StackDocument } from "../../../cli/commands/init/stackDocument";
 import { Interview } from "../../../cli/deploy/interview/interview";
 import type { AnswerOptions } from "../../../cli/deploy/interview/questions";
-import { parseSettings } from "../../../config/stackSettings";
-import { features } from "../../../features";
+import { parseSettings } from "../../../platform/stackFile/stackSettings";
+import { features } from "../../../platform/features";
 import { certificateAuthority } from "../../support/controlPlanes";
 
 const directory = mkdtempSync(path.join(tmpdir(), "hybrid-init-backup-"));

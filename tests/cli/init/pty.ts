@@ -1,7 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import { stripVTControlCharacters } from "node:util";
-import { run, type RunResult, type SyncOptions } from "../../../config/base/processes";
-import { shellWord } from "../../../config/base/shell";
+import { run, type RunResult, type SyncOptions } from "../../../base/processes";
+import { shellWord } from "../../../base/shell";
 import { hangSeconds } from "../../support/hang";
 
 export const keys = { enter: "\r", up: "\x1b[A", down: "\x1b[B", interrupt: "\x03" };

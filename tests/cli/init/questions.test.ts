@@ -9,12 +9,12 @@ import { StackDocument } from "../../../cli/commands/init/stackDocument";
 import { Interview } from "../../../cli/deploy/interview/interview";
 import { endpointIn } from "../../../cli/deploy/interview/proxmoxAccount";
 import { type AnswerOptions, questions, shapes } from "../../../cli/deploy/interview/questions";
-import { appsIn } from "../../../config/model/apps/resolved";
+import { appsIn } from "../../../platform/apps/model/resolved";
 import { placeholderProblems } from "../../../config/checks/input/placeholders";
-import { parseSettings } from "../../../config/stackSettings";
-import { parseStackFile } from "../../../config/file/stackText";
+import { parseSettings } from "../../../platform/stackFile/stackSettings";
+import { parseStackFile } from "../../../platform/stackFile/stackText";
 import { validate } from "../../../platform/settings/validate";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import { soldOutSetting } from "../../../simulation/http/hetzner";
 import { hostNetworkSetting } from "../../../simulation/http/proxmox";
 import { Outages } from "../../../simulation/outages";
@@ -26,7 +26,7 @@ import {
   ownerPrivilegesWithHa,
 } from "../../../simulation/proxmox/permissions";
 import { changeSetting } from "../../../simulation/settings";
-import { eraseCode } from "../../../components/machines/own/hardware";
+import { eraseCode } from "../../../components/talosNode/machines/own/hardware";
 import { packViolations } from "../../features/packViolations";
 import { exampleNames } from "../../support/examples";
 import { recordStack } from "../../support/featureExamples";

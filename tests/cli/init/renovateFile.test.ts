@@ -1,10 +1,10 @@
-import { readyMadeEntries } from "../../../catalog/apps/entries";
+import { readyMadeEntries } from "../../../platform/readyMade/entries";
 import { projectFiles } from "../../../cli/stack/project/templates";
-import { repositoryOf } from "../../../config/model/images/imageName";
-import { resolveApp } from "../../../config/model/apps/resolve";
-import { imageVersion } from "../../../config/model/images/version";
-import type { AppSettings } from "../../../config/sections/app";
-import { tagOf } from "../../../config/base/versions";
+import { repositoryOf } from "../../../platform/apps/images/imageName";
+import { resolveApp } from "../../../platform/apps/model/resolve";
+import { imageVersion } from "../../../platform/apps/images/version";
+import type { AppSettings } from "../../../platform/apps/section";
+import { tagOf } from "../../../base/versions";
 
 /* A model of Renovate. It does not run the JSONata query: docs/development/versions.md has the command for Renovate's validator. */
 

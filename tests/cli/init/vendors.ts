@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { root } from "../../../config/base/root";
+import { root } from "../../../base/root";
 import { type ServedVendors, serveVendors } from "../../../simulation/http/serveVendors";
 import { Store } from "../../../simulation/store";
 

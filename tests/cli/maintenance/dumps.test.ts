@@ -1,8 +1,8 @@
 import { readPlan } from "../../../cli/deploy/guard/readPlan";
 import type { UpContext } from "../../../cli/deploy/up/context";
 import { requireDumpsFor } from "../../../cli/deploy/up/dumps";
-import { appDeploymentType } from "../../../config/deployed/apps/lostDatabases";
-import type { JsonObject } from "../../../config/base/json";
+import { appDeploymentType } from "../../../platform/apps/deployed/lostDatabases";
+import type { JsonObject } from "../../../base/json";
 import {
   confirmedAgo,
   databasePod,

@@ -5,7 +5,7 @@ import { readdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { backUpState } from "../../../cli/deploy/nodes/stateBackup";
-import { root } from "../../../config/base/root";
+import { root } from "../../../base/root";
 import { closeFakes, fakeProject } from "../../support/fakeCluster";
 import { stateText } from "../../support/fakePulumi";
 import { fakeContext, fakeMachine, type FakeProgram } from "../../support/runHybrid";

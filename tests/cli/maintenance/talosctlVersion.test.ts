@@ -1,7 +1,7 @@
 import { defaultVersions } from "../../../catalog/images";
 import { requireTalosctl } from "../../../cli/deploy/nodes/talosctlVersion";
 import { extended } from "../../../cli/stack/context";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { closeFakeNodes, FakeNodes } from "./fakeNodes";
 
 let fake: FakeNodes;

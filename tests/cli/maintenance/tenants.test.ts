@@ -2,8 +2,8 @@ import { forecastDrain } from "../../../cli/commands/upgrade/drainForecast";
 import { drain } from "../../../cli/deploy/nodes/drain";
 import { podProblems } from "../../../cli/deploy/nodes/health";
 import { namespaceOf } from "../../../cli/stack/cluster/objects";
-import type { JsonObject } from "../../../config/base/json";
-import { priorityClass } from "../../../features/tenants/defaults";
+import type { JsonObject } from "../../../base/json";
+import { priorityClass } from "../../../platform/features/tenants/defaults";
 import { closeFakeNodes, FakeNodes } from "./fakeNodes";
 
 afterEach(closeFakeNodes);

@@ -1,12 +1,12 @@
 import { hasOtherEdit } from "../../../cli/commands/upgrade/findings";
-import { nodeDocuments } from "../../../components/talos/machineDocuments";
-import { heldVersionPatches } from "../../../components/talos/versions";
-import type { Json } from "../../../config/base/json";
+import { nodeDocuments } from "../../../components/talosNode/machineConfig/machineDocuments";
+import { heldVersionPatches } from "../../../components/talosNode/machineConfig/versions";
+import type { Json } from "../../../base/json";
 import { newestTalos, previousTalos } from "../../../catalog/talosVersions";
 import { clusterMtu } from "../../../config/model/network/mtuChain";
 import type { NodeSettings, Settings } from "../../../config/sections/settings";
 import { settings } from "../../support/settings";
-import { editedPatches } from "../../../components/gate/patchEdit";
+import { editedPatches } from "../../../components/talosNode/gate/patchEdit";
 
 const versions = {
   before: { talosVersion: previousTalos, kubernetesVersion: "v1.35.0" },

@@ -7,7 +7,7 @@ import { readPlan } from "../../../cli/deploy/guard/readPlan";
 import { overrideEntries } from "../../../cli/deploy/guard/summary";
 import { violations } from "../../../cli/deploy/guard/violations";
 import { guardPlan } from "../../../cli/deploy/up/guard";
-import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/base/json";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../../base/json";
 import { recordedText } from "../../support/recordedState";
 
 /* Plans that delete some resources of the state of release 0.3.0. */

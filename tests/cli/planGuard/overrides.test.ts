@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { applyOverrides, isRefused, readOverrides } from "../../../cli/deploy/guard/overrides";
 import type { Violation } from "../../../cli/deploy/guard/violations";
-import { root } from "../../../config/base/root";
+import { root } from "../../../base/root";
 import { withoutExampleMarks } from "../exampleLines";
 
 const urn =

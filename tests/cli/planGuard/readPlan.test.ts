@@ -1,7 +1,7 @@
 import { PlanError } from "../../../cli/deploy/guard/planError";
 import { readPlan } from "../../../cli/deploy/guard/readPlan";
-import { stackSchemaOf } from "../../../config/sections/stackSchema";
-import { features } from "../../../features";
+import { stackSchemaOf } from "../../../platform/settings/schema";
+import { features } from "../../../platform/features";
 import { clusterResources, planText, serverType, vmType } from "./plans";
 
 const validPlan = planText(clusterResources([{ name: "cp-0" }]));

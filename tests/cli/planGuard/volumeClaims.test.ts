@@ -1,6 +1,6 @@
 import { planCost } from "../../../cli/deploy/guard/prices";
 import { readPlan } from "../../../cli/deploy/guard/readPlan";
-import { unknownValue } from "../../../config/base/pulumi/engineValues";
+import { unknownValue } from "../../../base/pulumi/engineValues";
 import { planText, type PlannedInput } from "./plans";
 
 const today = "2026-11-21";

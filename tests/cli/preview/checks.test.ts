@@ -1,5 +1,5 @@
 import { checkBeforePreview } from "../../../cli/commands/preview/checks";
-import { MissingProgramError } from "../../../config/base/processes";
+import { MissingProgramError } from "../../../base/processes";
 import { generateSecrets } from "../../../simulation/talos/talosctl";
 import { stackText } from "../../config/problems/fixes/faultyFiles";
 import { fakeContext, fakeMachine } from "../../support/runHybrid";

@@ -3,11 +3,11 @@ import { type PreviewEvents, readEvents } from "../../../cli/deploy/preview/even
 import { previewReport } from "../../../cli/deploy/preview/report";
 import { fitted } from "../../../cli/base/terminal/wrap";
 import { fullPath, rowsBelow, sectionSchemas } from "../../../cli/schema/keyRows";
-import { stackSchemaOf } from "../../../config/sections/stackSchema";
-import { type Json, type JsonObject, objectAt } from "../../../config/base/json";
-import type { DecryptedConfig } from "../../../config/base/pulumi/cli";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { features } from "../../../features";
+import { stackSchemaOf } from "../../../platform/settings/schema";
+import { type Json, type JsonObject, objectAt } from "../../../base/json";
+import type { DecryptedConfig } from "../../../base/pulumi/cli";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { features } from "../../../platform/features";
 import { closeFakes, fakeProject } from "../../support/fakeCluster";
 import { fakePulumi } from "../../support/fakePulumi";
 

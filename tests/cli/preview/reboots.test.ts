@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
 import type { PreviewedChange, PreviewEvents } from "../../../cli/deploy/preview/events";
 import { rebootLines, waitingLines } from "../../../cli/deploy/preview/reboots";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { newestTalos, previousTalos } from "../../../catalog/talosVersions";
 import { changesAtBoot } from "../../../config/model/nodes/bootSettings";
 

@@ -1,7 +1,7 @@
 import { defaultVersions } from "../../../catalog/images";
 import { readEvents } from "../../../cli/deploy/preview/events";
 import { previewReport } from "../../../cli/deploy/preview/report";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { validate } from "../../../platform/settings/validate";
 import { newestTalos, versionObstacle } from "../../../catalog/talosVersions";
 import { settings, settingsInput } from "../../support/settings";

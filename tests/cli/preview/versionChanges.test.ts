@@ -8,10 +8,10 @@ import {
   versionChanges,
   versionLines,
 } from "../../../cli/deploy/preview/versionChanges";
-import { knativePodSpec } from "../../../components/apps/knativePod";
-import { cronJobSpec, deploymentSpec } from "../../../components/apps/pod";
-import { resolveApp } from "../../../config/model/apps/resolve";
-import { imageVersion } from "../../../config/model/images/version";
+import { knativePodSpec } from "../../../platform/apps/components/knativePod";
+import { cronJobSpec, deploymentSpec } from "../../../platform/apps/components/pod";
+import { resolveApp } from "../../../platform/apps/model/resolve";
+import { imageVersion } from "../../../platform/apps/images/version";
 
 const urn = "urn:pulumi:prod::hybrid::hybrid:app:App$kubernetes:apps/v1:Deployment::app-server";
 const appOf = (own: object) => resolveApp({ name: "app", ...own }, {}).app;

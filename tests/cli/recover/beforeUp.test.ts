@@ -1,6 +1,6 @@
 import { refreshIncomplete } from "../../../cli/deploy/up/incomplete";
-import type { StateResource } from "../../../config/base/pulumi/state";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import type { StateResource } from "../../../base/pulumi/state";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { stateText } from "../../support/fakePulumi";
 import { type FakeMachine, fakeMachine } from "../../support/runHybrid";
 import { upContext } from "../../support/upContext";

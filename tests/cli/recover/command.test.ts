@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { hostname } from "node:os";
-import { recoveryVariable } from "../../../config/base/pulumi/recoveryRun";
+import { recoveryVariable } from "../../../config/run/recoveryRun";
 import { closeFakes, fakeProject, fakeStackFile } from "../../support/fakeCluster";
 import { stateText } from "../../support/fakePulumi";
 import { type FakeProgram, runHybrid } from "../../support/runHybrid";

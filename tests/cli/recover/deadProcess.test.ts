@@ -2,7 +2,7 @@ import fs from "node:fs";
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeadLocalProcess } from "../../../cli/stack/state/lock";
-import { run } from "../../../config/base/processes";
+import { run } from "../../../base/processes";
 import { statOf } from "../../../simulation/runningProcesses";
 
 const isDead = (pid: number): boolean => isDeadLocalProcess({ host: hostname(), pid });

@@ -12,10 +12,10 @@ import {
   missingProviders,
   type PreviewStep,
 } from "../../../cli/stack/state/candidates";
-import { unknownValue } from "../../../config/base/pulumi/engineValues";
+import { unknownValue } from "../../../base/pulumi/engineValues";
 import { removeCorruptAttributes, unlock } from "../../../cli/stack/state/lock";
 import { isRepeated } from "../../../cli/stack/state/stateEdits";
-import type { ExportedState } from "../../../config/base/pulumi/state";
+import type { ExportedState } from "../../../base/pulumi/state";
 import { fakePulumi, stateText } from "../../support/fakePulumi";
 import { hetznerAt } from "../../support/runHybrid";
 

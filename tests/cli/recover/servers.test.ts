@@ -1,9 +1,9 @@
 import { incompleteResources, readIncomplete } from "../../../cli/deploy/recovery/incomplete";
 import { completeServers, withUnreadInputs } from "../../../cli/deploy/recovery/servers";
-import { unknownValue } from "../../../config/base/pulumi/engineValues";
-import type { PulumiCli } from "../../../config/base/pulumi/cli";
-import type { StateResource } from "../../../config/base/pulumi/state";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { unknownValue } from "../../../base/pulumi/engineValues";
+import type { PulumiCli } from "../../../base/pulumi/cli";
+import type { StateResource } from "../../../base/pulumi/state";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { fakePulumi, stateText } from "../../support/fakePulumi";
 
 const type = resourceType.server;

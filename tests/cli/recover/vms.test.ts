@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { adoptOrphans } from "../../../cli/deploy/recovery/orphans";
 import type { PreviewStep } from "../../../cli/stack/state/candidates";
-import { unknownValue } from "../../../config/base/pulumi/engineValues";
-import { parseState, type StateResource } from "../../../config/base/pulumi/state";
+import { unknownValue } from "../../../base/pulumi/engineValues";
+import { parseState, type StateResource } from "../../../base/pulumi/state";
 import { fakePulumi, stateText } from "../../support/fakePulumi";
 
 const urnOf = (type: string, name: string): string => `urn:pulumi:prod::hybrid::${type}::${name}`;

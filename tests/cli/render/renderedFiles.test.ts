@@ -2,7 +2,7 @@ import { parse, parseAllDocuments } from "yaml";
 import { defaultVersions } from "../../../catalog/images";
 import { nodeConfiguration } from "../../../cli/deploy/render/nodeConfiguration";
 import { renderedFiles } from "../../../cli/deploy/render/renderedFiles";
-import { snapshotCommands } from "../../../components/machines/snapshotCommands";
+import { snapshotCommands } from "../../../components/talosNode/machines/snapshotCommands";
 import type { Settings } from "../../../config/sections/settings";
 import { homeNode, prodNodes, settings, vpsNode } from "../../support/settings";
 

@@ -1,8 +1,8 @@
 import { validateMachineConfigs } from "../../../cli/deploy/render/machineConfigs";
 import { settings } from "../../support/settings";
 
-jest.mock("../../../config/base/processes", () => ({
-  ...jest.requireActual<object>("../../../config/base/processes"),
+jest.mock("../../../base/processes", () => ({
+  ...jest.requireActual<object>("../../../base/processes"),
   run: () => Promise.resolve({ code: 1, stdout: "", stderr: "" }),
 }));
 

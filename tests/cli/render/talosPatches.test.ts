@@ -8,7 +8,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { program, root } from "../../../config/base/root";
+import { program, root } from "../../../base/root";
 import { finished } from "../../support/engine";
 
 const directory = mkdtempSync(path.join(tmpdir(), "hybrid-render-"));

@@ -1,8 +1,11 @@
 import { rootCertificates } from "node:tls";
 import { mtuChain } from "../../../config/model/network/mtuChain";
-import { serializeDocument } from "../../../components/talos/document";
-import { endpointDocument } from "../../../components/talos/cluster";
-import { addressDocument, machineDocuments } from "../../../components/talos/machineDocuments";
+import { serializeDocument } from "../../../components/talosNode/machineConfig/document";
+import { endpointDocument } from "../../../components/talosNode/machineConfig/cluster";
+import {
+  addressDocument,
+  machineDocuments,
+} from "../../../components/talosNode/machineConfig/machineDocuments";
 import type { NodeSettings } from "../../../config/sections/settings";
 import { homeNode, prodNodes, settings, vpsNode } from "../../support/settings";
 import { Talosctl } from "../../support/talosctl";

@@ -1,5 +1,5 @@
 import { isResponding } from "../../../cli/deploy/nodes/liveness";
-import { ApiError } from "../../../components/kubernetes/connection";
+import { ApiError } from "../../../components/shared/kubernetes/connection";
 import { closeFakeNodes, FakeNodes, worker } from "../maintenance/fakeNodes";
 
 afterEach(closeFakeNodes);

@@ -3,7 +3,7 @@ import { thisMachine } from "../../../cli/base/machine";
 import { removeLostEntries } from "../../../cli/commands/restore/discovery";
 import { DiscoveryService } from "../../../cli/stack/cluster/discoveryService";
 import { extended } from "../../../cli/stack/context";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { offlineEnvironment } from "../../../simulation/engine/offlineEnvironment";
 import { hardware, machineNode } from "../../support/hardware";
 import { type CommandResult, fakeMachine, type FakeProgram } from "../../support/runHybrid";

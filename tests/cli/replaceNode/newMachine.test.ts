@@ -3,7 +3,7 @@ import type { ReplacementPlan } from "../../../cli/commands/replace-node/plan";
 import type { Plan } from "../../../cli/deploy/guard/plan";
 import { refuseSoldOutChanges } from "../../../cli/deploy/nodes/newMachines";
 import type { Proxmox } from "../../../cli/stack/vendors/proxmox";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { soldOutSetting } from "../../../simulation/http/hetzner";
 import { changeSetting } from "../../../simulation/settings";
 import { type CommandResult, type FakeProgram, hetznerAt } from "../../support/runHybrid";

@@ -1,8 +1,8 @@
 import { schematicRefusals, versionRefusals } from "../../../cli/commands/replace-node/versions";
 import type { NodeContext } from "../../../cli/deploy/nodes/context";
-import { serializeDocument } from "../../../components/talos/document";
-import { machinePatch } from "../../../components/talos/machine";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { serializeDocument } from "../../../components/talosNode/machineConfig/document";
+import { machinePatch } from "../../../components/talosNode/machineConfig/machine";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { homeNode, settings, vpsNode } from "../../support/settings";
 import { closeFakeNodes, deployed, FakeNodes } from "../maintenance/fakeNodes";
 

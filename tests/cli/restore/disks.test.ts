@@ -13,11 +13,11 @@ import {
   type UnlistedPlace,
   type Views,
 } from "../../../cli/commands/restore/vendors";
-import { type JsonObject, mergeJson, objectAt } from "../../../config/base/json";
-import { databaseLabel } from "../../../config/model/cluster/claimBackups";
+import { type JsonObject, mergeJson, objectAt } from "../../../base/json";
+import { databaseLabel } from "../../../platform/backups/model/claimBackups";
 import type { Settings } from "../../../config/sections/settings";
 import { sharedStorageClass } from "../../../config/sections/sharedStorage";
-import { parseSettings } from "../../../config/stackSettings";
+import { parseSettings } from "../../../platform/stackFile/stackSettings";
 import { exampleText } from "../../support/examples";
 import { hardware, machineNode } from "../../support/hardware";
 import { viewsWithout } from "./recorded";

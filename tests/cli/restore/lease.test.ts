@@ -1,7 +1,7 @@
 import { hostname } from "node:os";
 import { RestoreLease } from "../../../cli/backups/loss/lease";
-import { ApiError } from "../../../components/kubernetes/connection";
-import { textAt } from "../../../config/base/json";
+import { ApiError } from "../../../components/shared/kubernetes/connection";
+import { textAt } from "../../../base/json";
 import { closeFakes } from "../../support/fakeCluster";
 import { fakeMachine } from "../../support/runHybrid";
 import { BackupCluster, bucket, wiki } from "../backups/cluster";

@@ -13,13 +13,17 @@ import { runChecks } from "../../../cli/health/checks/runChecks";
 import { checksFor } from "../../../cli/health/doctor";
 import type { Resource } from "../../../cli/stack/state/resources";
 import type { MachineAnswer } from "../../../cli/stack/vendors/machines";
-import { callTalos } from "../../../components/gate/talosApi";
-import { type Disk, eraseCode, mainboardOf } from "../../../components/machines/own/hardware";
-import { volumeDocuments } from "../../../components/talos/volumes";
+import { callTalos } from "../../../components/talosNode/gate/talosApi";
+import {
+  type Disk,
+  eraseCode,
+  mainboardOf,
+} from "../../../components/talosNode/machines/own/hardware";
+import { volumeDocuments } from "../../../components/talosNode/machineConfig/volumes";
 import { type DeployedNode, machineKeysOf } from "../../../config/deployed/state/nodes";
 import { nodeChanges } from "../../../config/deployed/changes/nodeChanges";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { parseSettings } from "../../../config/stackSettings";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { parseSettings } from "../../../platform/stackFile/stackSettings";
 import { exampleText } from "../../support/examples";
 import {
   content,
@@ -31,7 +35,7 @@ import {
 } from "../../support/hardware";
 import { machineSecrets } from "../../support/machineSecrets";
 
-jest.mock("../../../components/gate/talosApi");
+jest.mock("../../../components/talosNode/gate/talosApi");
 
 const node = machineNode({ dataDisk: { wwid: "eui.data", sizeGiB: 900 } });
 const settings = { ...parseSettings(exampleText("machine"), "machine"), nodes: [node] };

@@ -11,10 +11,10 @@ import {
   resourceNameOf,
   type Resource,
 } from "../../../cli/stack/state/resources";
-import { root } from "../../../config/base/root";
+import { root } from "../../../base/root";
 import type { Settings } from "../../../config/sections/settings";
-import { parseSettings } from "../../../config/stackSettings";
-import { features } from "../../../features";
+import { parseSettings } from "../../../platform/stackFile/stackSettings";
+import { features } from "../../../platform/features";
 import { exampleText } from "../../support/examples";
 import { newSealingPair } from "../../support/sealingPairs";
 import { recordedState } from "./recorded";

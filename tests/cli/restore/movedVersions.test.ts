@@ -1,9 +1,9 @@
 import { parseDocument } from "yaml";
 import type { RestoreRun } from "../../../cli/commands/restore/context";
 import { proposeMove } from "../../../cli/commands/restore/move/move";
-import { root } from "../../../config/base/root";
-import { parseSettings } from "../../../config/stackSettings";
-import { features } from "../../../features";
+import { root } from "../../../base/root";
+import { parseSettings } from "../../../platform/stackFile/stackSettings";
+import { features } from "../../../platform/features";
 import { exampleText } from "../../support/examples";
 import { closeFakes, fakeProject } from "../../support/fakeCluster";
 import { fakePulumi, stateText } from "../../support/fakePulumi";

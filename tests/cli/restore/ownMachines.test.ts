@@ -7,9 +7,9 @@ import {
 } from "../../../cli/commands/restore/ownMachines";
 import { verdictOf } from "../../../cli/commands/restore/verdict";
 import { fatesOf, type Resource } from "../../../cli/stack/state/resources";
-import { type Json, mergeJson, objectAt } from "../../../config/base/json";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { parseSettings } from "../../../config/stackSettings";
+import { type Json, mergeJson, objectAt } from "../../../base/json";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { parseSettings } from "../../../platform/stackFile/stackSettings";
 import { exampleText } from "../../support/examples";
 import { hardware, machineNode } from "../../support/hardware";
 

@@ -3,9 +3,9 @@ import path from "node:path";
 import type { HetznerView, ProxmoxView, Views } from "../../../cli/commands/restore/vendors";
 import { isMachine } from "../../../cli/commands/restore/verdict";
 import { resourceNameOf, type Resource } from "../../../cli/stack/state/resources";
-import { parseState } from "../../../config/base/pulumi/state";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { root } from "../../../config/base/root";
+import { parseState } from "../../../base/pulumi/state";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { root } from "../../../base/root";
 
 /** Two servers, and three VMs of which one is a control plane. */
 export const recordedState = parseState(

@@ -2,7 +2,7 @@ import type { RestoreRun } from "../../../cli/commands/restore/context";
 import { guardRestore } from "../../../cli/commands/restore/machines";
 import type { PlannedResource } from "../../../cli/deploy/guard/plan";
 import { extended } from "../../../cli/stack/context";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { fakeContext, fakeMachine } from "../../support/runHybrid";
 
 const urnOf = (type: string): string => `urn:pulumi:test::hybrid::${type}::blog`;

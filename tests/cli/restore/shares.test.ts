@@ -21,9 +21,9 @@ import { subjectsOf } from "../../../cli/health/status/report";
 import type { ClusterWork } from "../../../cli/stack/cluster/application";
 import type { Resource } from "../../../cli/stack/state/resources";
 import { deadDiskFix } from "../../../cli/stack/vendors/deadDisk";
-import { resetLabels } from "../../../components/machines/own/installation";
-import { savedDirectoryMark } from "../../../config/model/cluster/claimBackups";
-import type { JsonObject } from "../../../config/base/json";
+import { resetLabels } from "../../../components/talosNode/machines/own/installation";
+import { savedDirectoryMark } from "../../../platform/backups/model/claimBackups";
+import type { JsonObject } from "../../../base/json";
 import type { Settings } from "../../../config/sections/settings";
 import type { AnyShare } from "../../../config/sections/sharedStorage";
 import {

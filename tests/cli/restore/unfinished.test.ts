@@ -1,7 +1,7 @@
 import { refuseWithRecord } from "../../../cli/backups/loss/unfinished";
-import { ApiError } from "../../../components/kubernetes/connection";
-import { recordName, recordNamespace } from "../../../config/base/pulumi/restoreRun";
-import type { JsonObject } from "../../../config/base/json";
+import { ApiError } from "../../../components/shared/kubernetes/connection";
+import { recordName, recordNamespace } from "../../../config/run/restoreRun";
+import type { JsonObject } from "../../../base/json";
 import { closeFakes, deployedProject, FakeCluster } from "../../support/fakeCluster";
 import { fakeContext, fakeMachine } from "../../support/runHybrid";
 

@@ -4,7 +4,7 @@ import { fitted } from "../../../cli/backups/recovery/offeredDisks";
 import { unfitClaims } from "../../../cli/commands/restore/unfitClaims";
 import { extended } from "../../../cli/stack/context";
 import { featureType, fixedFeatureProblems } from "../../../config/deployed/state/features";
-import type { JsonObject } from "../../../config/base/json";
+import type { JsonObject } from "../../../base/json";
 import { closeFakes } from "../../support/fakeCluster";
 import { BackupCluster } from "../backups/cluster";
 import { claim, settingsWith, wiki } from "../restoreData/fixtures";

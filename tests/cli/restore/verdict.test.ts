@@ -10,8 +10,8 @@ import {
   verdictOf,
 } from "../../../cli/commands/restore/verdict";
 import { referenceOf, resourceNameOf, type Resource } from "../../../cli/stack/state/resources";
-import { type ExportedState, parseState } from "../../../config/base/pulumi/state";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { type ExportedState, parseState } from "../../../base/pulumi/state";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { recordedState, viewsWithout } from "./recorded";
 
 const { resources } = recordedState.deployment;

@@ -9,8 +9,8 @@ import { keepOptIns } from "../../../cli/backups/recovery/sharedExport";
 import { recoveryText } from "../../../cli/backups/recovery/text";
 import { askAboutExport, refuseIdleExport } from "../../../cli/commands/restore/lostExport";
 import { checkSkipped } from "../../../cli/commands/restore/skipped";
-import { backupMark } from "../../../config/model/cluster/claimBackups";
-import { type JsonObject, textAt } from "../../../config/base/json";
+import { backupMark } from "../../../platform/backups/model/claimBackups";
+import { type JsonObject, textAt } from "../../../base/json";
 import { sharedClaimName } from "../../../config/model/storage/sharedVolume";
 import { fakeContext } from "../../support/runHybrid";
 import {

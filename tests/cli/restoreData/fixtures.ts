@@ -4,18 +4,18 @@ import type { Recovery } from "../../../cli/backups/loss/record";
 import { partTitle } from "../../../cli/backups/recovery/text";
 import { qualifiedName } from "../../../cli/stack/cluster/objects";
 import { extended, type StackContext } from "../../../cli/stack/context";
-import { bucketPath } from "../../../components/backup/buckets/scripts";
-import { clientCredentials } from "../../../components/backup/credentials";
-import { backupMark, databaseLabel } from "../../../config/model/cluster/claimBackups";
-import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
+import { bucketPath } from "../../../platform/backups/components/buckets/scripts";
+import { clientCredentials } from "../../../platform/backups/components/credentials";
+import { backupMark, databaseLabel } from "../../../platform/backups/model/claimBackups";
+import { type JsonObject, objectAt, textAt } from "../../../base/json";
 import type { Settings } from "../../../config/sections/settings";
 import { validate } from "../../../platform/settings/validate";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import { type ArchiveFiles, baseFiles, segmentFile } from "../../support/barmanArchive";
 import { exampleInput } from "../../support/examples";
 import { fakeContext, ran } from "../../support/runHybrid";
 
-/* A bucket and a loss for the plan of a restore. `drills/tests/restorePlan.test.ts` has the real restic. */
+/* A bucket and a loss for the plan of a restore. `tests/drills/tests/restorePlan.test.ts` has the real restic. */
 
 export const [night, morning] = ["2026-11-21T03:13:00.000Z", "2026-11-21T09:00:00.000Z"];
 

@@ -7,7 +7,7 @@ import { withUnfinished } from "../../../cli/commands/restore/data/secondLoss";
 import { decide } from "../../../cli/commands/restore/decisions";
 import type { Cluster } from "../../../cli/stack/cluster/cluster";
 import { extended } from "../../../cli/stack/context";
-import { type JsonObject, textAt } from "../../../config/base/json";
+import { type JsonObject, textAt } from "../../../base/json";
 import {
   bucketWith,
   everything,

@@ -6,7 +6,7 @@ import { isDeferred } from "../../../cli/commands/restore/data/stages";
 import { isOfTenantsKind } from "../../../cli/commands/restore/data/tenantObjects";
 import { recoveryText } from "../../../cli/backups/recovery/text";
 import { nameOf } from "../../../cli/stack/cluster/objects";
-import { objectsAt, textAt } from "../../../config/base/json";
+import { objectsAt, textAt } from "../../../base/json";
 import { bucketWith, claim, everything, lossOf, partsOf, settingsWith } from "./fixtures";
 
 describe("the plan of the data", () => {

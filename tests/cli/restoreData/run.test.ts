@@ -8,10 +8,10 @@ import { dnsStore } from "../../../cli/backups/recovery/dns";
 import { type DataResult, restoreData } from "../../../cli/commands/restore/data/run";
 import { writesAnnotation } from "../../../cli/stack/cluster/writingJobs";
 import { extended } from "../../../cli/stack/context";
-import { listScript, salvageScript } from "../../../components/apps/backupScripts";
-import { ApiError } from "../../../components/kubernetes/connection";
-import { type Json, objectsAt, textAt } from "../../../config/base/json";
-import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
+import { listScript, salvageScript } from "../../../platform/apps/components/backupScripts";
+import { ApiError } from "../../../components/shared/kubernetes/connection";
+import { type Json, objectsAt, textAt } from "../../../base/json";
+import type { PersistentVolume } from "../../../base/kubernetes/kinds/builtIn";
 import { closeFakes } from "../../support/fakeCluster";
 import { BackupCluster, bucket, holder, scriptOf, wiki } from "../backups/cluster";
 

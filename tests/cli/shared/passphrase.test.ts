@@ -8,7 +8,7 @@ import { passphrasesOf } from "../../../cli/backups/state/authentication";
 import { writeKeys } from "../../../cli/backups/state/fetchProject";
 import { printableLines } from "../../../cli/base/terminal/printable";
 import { isPassphraseOf, passphraseFile } from "../../../cli/stack/passphrase";
-import { PassphraseCipher } from "../../../config/base/secrets/passphraseCipher";
+import { PassphraseCipher } from "../../../base/secrets/passphraseCipher";
 import { fakeContext, fakeMachine } from "../../support/runHybrid";
 
 /** Pulumi wrote its salt for the passphrase `recorded`. */

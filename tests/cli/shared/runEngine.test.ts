@@ -7,7 +7,7 @@ import { upgradeCommand } from "../../../cli/commands/upgrade/definition";
 import type { NodeContext } from "../../../cli/deploy/nodes/context";
 import { pulumiOf } from "../../../cli/deploy/nodes/programs";
 import { engineFailure, runEngine } from "../../../cli/stack/state/runEngine";
-import { run } from "../../../config/base/processes";
+import { run } from "../../../base/processes";
 import { fakeContext, fakeMachine } from "../../support/runHybrid";
 
 it.each(["exit 0", "kill -KILL $$"])("removes the files of the plugins after '%s'", async (end) => {

@@ -15,8 +15,8 @@ import { type Archive, readArchive } from "../../../cli/backups/state/archive";
 import { decrypt } from "../../../cli/backups/state/encryption";
 import { objectPath, readObjectPath, unverifiedPath } from "../../../cli/backups/state/objectName";
 import { lastingSettings } from "../../../cli/backups/state/settings";
-import { run } from "../../../config/base/processes";
-import type { StackInfo } from "../../../config/base/pulumi/cli";
+import { run } from "../../../base/processes";
+import type { StackInfo } from "../../../base/pulumi/cli";
 import { type Answer, pulumiProgram } from "../../support/fakePulumi";
 import { type CommandResult, type FakeProgram, runHybrid } from "../../support/runHybrid";
 

@@ -1,7 +1,7 @@
 import { globSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
-import { runSync } from "../../../config/base/processes";
+import { runSync } from "../../../base/processes";
 
 const root = path.join(__dirname, "..", "..", "..");
 const directory = path.join(root, "docs", "pulumi", "ci");

@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import { parseSheet } from "../../../cli/backups/sheet/sheet";
-import { parseState } from "../../../config/base/pulumi/state";
+import { parseState } from "../../../base/pulumi/state";
 import { exampleText } from "../../support/examples";
 import { closeFakes, fakeProject, fakeStackFile } from "../../support/fakeCluster";
 import { pulumiProgram } from "../../support/fakePulumi";

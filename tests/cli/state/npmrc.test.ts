@@ -16,7 +16,7 @@ import { writeFetchedProject } from "../../../cli/backups/state/fetchProject";
 import { replaceProject } from "../../../cli/backups/state/restoreProject";
 import { writeProjectFiles } from "../../../cli/deploy/interview/project";
 import { installCommand, withMissingSettings } from "../../../cli/stack/project/npmrc";
-import { runSync } from "../../../config/base/processes";
+import { runSync } from "../../../base/processes";
 import { fakeContext, fakeMachine } from "../../support/runHybrid";
 
 let [home, directory, npmrc] = ["", "", ""];

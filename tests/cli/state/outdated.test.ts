@@ -6,7 +6,7 @@ import { refuseOutdatedState } from "../../../cli/backups/state/refuseOutdatedSt
 import { replaceProject } from "../../../cli/backups/state/restoreProject";
 import { exitCodes } from "../../../cli/base/command/exitCodes";
 import { checkDestinations } from "../../../cli/health/doctor/stateBackup";
-import { recoveryVariable } from "../../../config/base/pulumi/recoveryRun";
+import { recoveryVariable } from "../../../config/run/recoveryRun";
 import { type Answer, pulumiProgram } from "../../support/fakePulumi";
 import { fakeContext, fakeMachine, runHybrid } from "../../support/runHybrid";
 import { deployed, newState } from "./states";

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { formatSheet, parseSheet } from "../../../cli/backups/sheet/sheet";
-import { run } from "../../../config/base/processes";
+import { run } from "../../../base/processes";
 import { pulumiProgram } from "../../support/fakePulumi";
 import { recordedFile, recordedText, releasesWith } from "../../support/recordedState";
 import {

@@ -5,7 +5,7 @@ import type { StoredBackup } from "../../../cli/backups/state/remote";
 import { expiredBackups } from "../../../cli/backups/state/retention";
 import { withDestruction } from "../../../cli/stack/state/destruction";
 import { BackupError } from "../../../cli/stack/bucket/backupError";
-import { parseState } from "../../../config/base/pulumi/state";
+import { parseState } from "../../../base/pulumi/state";
 import { fakePulumi } from "../../support/fakePulumi";
 import fc from "../../support/properties";
 import { deployed, newState } from "./states";

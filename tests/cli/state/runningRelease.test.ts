@@ -1,9 +1,9 @@
 import { withRunningRelease } from "../../../cli/backups/state/runningRelease";
 import { filesToWrite } from "../../../cli/backups/state/restoreProject";
-import type { Json } from "../../../config/base/json";
-import { root } from "../../../config/base/root";
-import { images } from "../../../features/postgres/chart";
-import { majorVersionOf } from "../../../features/postgres/databases";
+import type { Json } from "../../../base/json";
+import { root } from "../../../base/root";
+import { images } from "../../../platform/features/postgres/chart";
+import { majorVersionOf } from "../../../platform/features/postgres/databases";
 import { closeFakes, fakeProject } from "../../support/fakeCluster";
 import { recordedText, releasesWith } from "../../support/recordedState";
 import { fakeContext } from "../../support/runHybrid";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { loadBackupSettings } from "../../../cli/backups/state/settings";
-import { root } from "../../../config/base/root";
+import { root } from "../../../base/root";
 import { withoutExampleMarks } from "../exampleLines";
 
 const directory = mkdtempSync(path.join(tmpdir(), "hybrid-backup-settings-"));

@@ -9,7 +9,7 @@ import { encrypt } from "../../../cli/backups/state/encryption";
 import { runningVersion } from "../../../cli/backups/state/hybridSource";
 import { objectPath } from "../../../cli/backups/state/objectName";
 import { checksumOf } from "../../../cli/base/files/checksum";
-import { PassphraseCipher } from "../../../config/base/secrets/passphraseCipher";
+import { PassphraseCipher } from "../../../base/secrets/passphraseCipher";
 import { fakeStackFile } from "../../support/fakeCluster";
 import { pulumiProgram } from "../../support/fakePulumi";
 import { privateRoot } from "../../support/privateRoot";

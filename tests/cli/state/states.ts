@@ -1,5 +1,5 @@
-import { parseState } from "../../../config/base/pulumi/state";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { parseState } from "../../../base/pulumi/state";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 
 /** The export of a stack after its first deployment. */
 export function newState(time: Date): string {

@@ -5,7 +5,7 @@ import type { Settings } from "../../../config/sections/settings";
 import { prodNodes, settings } from "../../support/settings";
 import { ago, conditions, StatusCluster } from "../../support/statusCluster";
 
-/* drills/tests/clusters/allowances.test.ts gets the events of a StatefulSet and of an ephemeral volume from Kubernetes. */
+/* tests/drills/tests/clusters/allowances.test.ts gets the events of a StatefulSet and of an ephemeral volume from Kubernetes. */
 
 const stack: Settings = { ...settings(), hetznerVolumes: { team: { count: 1, totalGiB: 10 } } };
 const forbidden = 'persistentvolumeclaims "data" is forbidden:';

@@ -1,8 +1,8 @@
 import { statusThrough } from "../../../cli/health/status/clusterStatus";
 import { statusScreen } from "../../../cli/health/status/screen";
-import { root } from "../../../config/base/root";
-import { parseSettings } from "../../../config/stackSettings";
-import { features } from "../../../features";
+import { root } from "../../../base/root";
+import { parseSettings } from "../../../platform/stackFile/stackSettings";
+import { features } from "../../../platform/features";
 import { screensStackFile } from "../../support/quotedScreens";
 import { pageBlock } from "../../support/readme";
 import { ago, StatusCluster } from "../../support/statusCluster";

@@ -1,8 +1,8 @@
 import { statusThrough } from "../../../cli/health/status/clusterStatus";
 import { exitCodeOfReport } from "../../../cli/health/status/report";
 import { statusScreen } from "../../../cli/health/status/screen";
-import { modelAnnotation } from "../../../components/inference/names";
-import type { JsonObject } from "../../../config/base/json";
+import { modelAnnotation } from "../../../components/gpuInference/names";
+import type { JsonObject } from "../../../base/json";
 import { settings } from "../../support/settings";
 import { ago, StatusCluster } from "../../support/statusCluster";
 

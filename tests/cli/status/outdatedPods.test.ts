@@ -1,7 +1,7 @@
 import { statusThrough } from "../../../cli/health/status/clusterStatus";
 import { exitCodeOfReport, hasFailedDeployment } from "../../../cli/health/status/report";
 import { statusScreen } from "../../../cli/health/status/screen";
-import type { JsonObject } from "../../../config/base/json";
+import type { JsonObject } from "../../../base/json";
 import { settings } from "../../support/settings";
 import { ago, conditions, StatusCluster } from "../../support/statusCluster";
 

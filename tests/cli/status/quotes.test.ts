@@ -7,7 +7,7 @@ import {
   subjectsOf,
 } from "../../../cli/health/status/report";
 import { statusScreen } from "../../../cli/health/status/screen";
-import type { JsonObject } from "../../../config/base/json";
+import type { JsonObject } from "../../../base/json";
 import type { Settings } from "../../../config/sections/settings";
 import { prodNodes, settings } from "../../support/settings";
 import { ago, conditions, StatusCluster } from "../../support/statusCluster";

@@ -2,7 +2,7 @@ import { statusThrough } from "../../../cli/health/status/clusterStatus";
 import type { TalosAccess } from "../../../cli/health/status/reboots";
 import { exitCodeOfReport } from "../../../cli/health/status/report";
 import { statusScreen } from "../../../cli/health/status/screen";
-import type { BootState } from "../../../components/gate/bootState";
+import type { BootState } from "../../../components/talosNode/gate/bootState";
 import { nothingWaits } from "../../support/runHybrid";
 import { settings } from "../../support/settings";
 import { StatusCluster } from "../../support/statusCluster";

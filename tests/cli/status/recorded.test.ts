@@ -3,7 +3,7 @@ import path from "node:path";
 import type { StatusContext } from "../../../cli/health/status/context";
 import { podCause } from "../../../cli/health/status/podCause";
 import { listPaths, Snapshot } from "../../../cli/health/status/snapshot";
-import { type JsonObject, textAt } from "../../../config/base/json";
+import { type JsonObject, textAt } from "../../../base/json";
 import { settings } from "../../support/settings";
 
 /* What real kubelets and containerd reported on Talos. docs/development/talos-drill.md records it again. */

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import type { Report } from "../../../cli/health/status/report";
-import { ApiError } from "../../../components/kubernetes/connection";
+import { ApiError } from "../../../components/shared/kubernetes/connection";
 import { closeFakes, deployedProject, FakeCluster } from "../../support/fakeCluster";
 import { runHybrid } from "../../support/runHybrid";
 import { asOfNow, componentFindings, type StatusRecord } from "../../support/statusRecords";

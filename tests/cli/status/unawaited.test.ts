@@ -16,12 +16,12 @@ import {
   labelOf,
   namespaceOf,
 } from "../../../cli/stack/cluster/objects";
-import { ownerLabel } from "../../../config/model/backups/buckets";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import { ownerLabel } from "../../../platform/backups/model/buckets";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../base/json";
 import type { Settings } from "../../../config/sections/settings";
-import { parseStackFile } from "../../../config/file/stackText";
+import { parseStackFile } from "../../../platform/stackFile/stackText";
 import { validate } from "../../../platform/settings/validate";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import { entries, nodes, safe, sharedStorage } from "../../support/readyMade";
 import { renderStack } from "../../support/renderStack";
 import { settings, settingsInput } from "../../support/settings";

@@ -1,8 +1,8 @@
 import { selects } from "../../../cli/health/pods/podFit";
 import { platformParts } from "../../../cli/health/status/platformParts";
 import { claimNamesOf, nameOf, namespaceOf } from "../../../cli/stack/cluster/objects";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
-import type { Service } from "../../../config/base/kubernetes/kinds/builtIn";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../base/json";
+import type { Service } from "../../../base/kubernetes/kinds/builtIn";
 import type { Settings } from "../../../config/sections/settings";
 import { ago, conditions, type StatusCluster } from "../../support/statusCluster";
 

@@ -1,6 +1,6 @@
 import { ensureTools } from "../../../cli/base/tools/ensureTools";
-import { insideLabVariable } from "../../../config/base/pulumi/simulatedRun";
-import { root } from "../../../config/base/root";
+import { insideLabVariable } from "../../../config/run/simulatedRun";
+import { root } from "../../../base/root";
 
 const ofProject = `${root}/.tools/bin:${root}/node_modules/.bin`;
 const PATH = `/first:${ofProject}:/last`;

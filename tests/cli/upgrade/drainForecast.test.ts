@@ -1,6 +1,6 @@
 import { forecastDrain, type DrainObjects } from "../../../cli/commands/upgrade/drainForecast";
 import { planText } from "../../../cli/commands/upgrade/planText";
-import type { Json, JsonObject } from "../../../config/base/json";
+import type { Json, JsonObject } from "../../../base/json";
 import { homeNode, settings, vpsNode } from "../../support/settings";
 
 const node = (name: string, spec: Json = {}): JsonObject => ({

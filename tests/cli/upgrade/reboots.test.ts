@@ -1,4 +1,4 @@
-import type { BootState } from "../../../components/gate/bootState";
+import type { BootState } from "../../../components/talosNode/gate/bootState";
 import { newestTalos } from "../../../catalog/talosVersions";
 import { nothingWaits } from "../../support/runHybrid";
 import { prodNodes } from "../../support/settings";

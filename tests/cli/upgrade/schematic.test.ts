@@ -8,7 +8,7 @@ import {
   stepsTo,
   type UpgradeTarget,
 } from "../../../cli/deploy/nodes/upgradeSteps";
-import { nodeSchematic, schematic } from "../../../components/talos/schematic";
+import { nodeSchematic, schematic } from "../../../components/talosNode/machineConfig/schematic";
 import type { Settings } from "../../../config/sections/settings";
 import { schematicAnnotation } from "../../../config/model/nodes/schematicId";
 import { homeNode, settings, vpsNode } from "../../support/settings";

@@ -1,7 +1,7 @@
 import { Progress } from "../../../cli/base/terminal/progress";
 import { upgradeTalos } from "../../../cli/commands/upgrade/talosStep";
 import { Journal } from "../../../cli/deploy/nodes/upgradeJournal";
-import { ApiError } from "../../../components/kubernetes/connection";
+import { ApiError } from "../../../components/shared/kubernetes/connection";
 import { closeFakeNodes, controlPlane, FakeNodes } from "../maintenance/fakeNodes";
 
 afterEach(closeFakeNodes);

@@ -1,23 +1,21 @@
 import { findClaims, reportKeyOf } from "../../../cli/backups/data/claims/search";
 import { writerOf } from "../../../cli/backups/data/claims/claimHolder";
 import { inTurns } from "../../../cli/backups/data/claims/holders";
-import { podProgram, podTemplates, searchProgram } from "../../../components/backup/claims/search";
+import {
+  podProgram,
+  podTemplates,
+  searchProgram,
+} from "../../../platform/backups/components/claims/search";
 import {
   backupMark,
   liveDatabasesMark,
   savedDirectoryMark,
   scratchGiB,
-} from "../../../config/model/cluster/claimBackups";
-import { reportsOf } from "../../../config/model/backups/reports";
-import {
-  type Json,
-  type JsonObject,
-  mergeJson,
-  objectsAt,
-  textAt,
-} from "../../../config/base/json";
-import { outputOf } from "../../../config/base/processes";
-import { tenantBackupClass, tenantLabel } from "../../../config/base/kubernetes/tenantLabel";
+} from "../../../platform/backups/model/claimBackups";
+import { reportsOf } from "../../../platform/backups/model/reports";
+import { type Json, type JsonObject, mergeJson, objectsAt, textAt } from "../../../base/json";
+import { outputOf } from "../../../base/processes";
+import { tenantBackupClass, tenantLabel } from "../../../config/names/tenantLabel";
 
 const nodeSites = { "vps-0": "vps", "home-1": "home" } as const;
 const settings = { skipped: ["monitoring"], defaultSite: "home", nodeSites } as const;

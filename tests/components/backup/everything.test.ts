@@ -1,15 +1,15 @@
-import { podTemplates } from "../../../components/backup/claims/search";
-import { serverLabelsAt } from "../../../components/backup/client";
+import { podTemplates } from "../../../platform/backups/components/claims/search";
+import { serverLabelsAt } from "../../../platform/backups/components/client";
 import {
   backupMark,
   databaseLabel,
   skippedNamespaces,
-} from "../../../config/model/cluster/claimBackups";
-import { inventoryOf } from "../../../config/model/backups/inventory";
-import { type Json, type JsonObject, objectAt, textAt } from "../../../config/base/json";
+} from "../../../platform/backups/model/claimBackups";
+import { inventoryOf } from "../../../platform/backups/model/inventory";
+import { type Json, type JsonObject, objectAt, textAt } from "../../../base/json";
 import type { Settings } from "../../../config/sections/settings";
 import { validate } from "../../../platform/settings/validate";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import { packViolations } from "../../features/packViolations";
 import { CiliumPolicies } from "../../support/ciliumPolicies";
 import { exampleInput } from "../../support/examples";

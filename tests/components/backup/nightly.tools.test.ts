@@ -5,12 +5,16 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { text } from "node:stream/consumers";
-import { nightlyScript } from "../../../components/backup/claims/nightlyScript";
-import { otherUserCode } from "../../../components/backup/claims/podScripts";
-import { claimClientLabel } from "../../../components/backup/claims/pods";
-import { podProgram, podTemplates, searchProgram } from "../../../components/backup/claims/search";
-import { clientCredentials } from "../../../components/backup/credentials";
-import { reportsOf } from "../../../config/model/backups/reports";
+import { nightlyScript } from "../../../platform/backups/components/claims/nightlyScript";
+import { otherUserCode } from "../../../platform/backups/components/claims/podScripts";
+import { claimClientLabel } from "../../../platform/backups/components/claims/pods";
+import {
+  podProgram,
+  podTemplates,
+  searchProgram,
+} from "../../../platform/backups/components/claims/search";
+import { clientCredentials } from "../../../platform/backups/components/credentials";
+import { reportsOf } from "../../../platform/backups/model/reports";
 import {
   type Json,
   type JsonObject,
@@ -18,8 +22,8 @@ import {
   numberAt,
   objectsAt,
   textAt,
-} from "../../../config/base/json";
-import { run } from "../../../config/base/processes";
+} from "../../../base/json";
+import { run } from "../../../base/processes";
 import { selfSigned } from "../../../simulation/certificates";
 
 /* The script runs against a stub of the API. The drill `backup` has the real one. */

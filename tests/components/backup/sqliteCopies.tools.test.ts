@@ -14,11 +14,11 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { sqliteValues } from "../../../components/backup/sqliteCopies";
-import { scriptFile } from "../../../config/base/kubernetes/scriptFile";
-import { outputOf } from "../../../config/base/processes";
-import { root } from "../../../config/base/root";
-import { skipPatterns } from "../../../config/model/storage/skipPatterns";
+import { sqliteValues } from "../../../platform/backups/components/sqliteCopies";
+import { scriptFile } from "../../../base/kubernetes/scriptFile";
+import { outputOf } from "../../../base/processes";
+import { root } from "../../../base/root";
+import { skipPatterns } from "../../../platform/backups/model/skipPatterns";
 import { readAccounts, startTransfers } from "../../support/sqliteAccounts";
 
 /* The drills `volumes` and `volumes-long` add restic, read-only mounts and the restore. */
@@ -47,7 +47,7 @@ function pod() {
       : [];
   /** @returns the copies by their paths in the volume, and the failures */
   const copy = async (values: Readonly<Record<string, number>> = {}, variables = {}) => {
-    const program = scriptFile(`${root}/components/backup`, "sqliteCopies.py", {
+    const program = scriptFile(`${root}/platform/backups/components`, "sqliteCopies.py", {
       ...sqliteValues,
       COPIES: copies,
       STAMP: `${base}/stamp`,

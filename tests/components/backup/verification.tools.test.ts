@@ -1,8 +1,8 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { maintenanceScript } from "../../../components/backup/scripts";
-import { run } from "../../../config/base/processes";
+import { maintenanceScript } from "../../../platform/backups/components/scripts";
+import { run } from "../../../base/processes";
 
 /* The script runs with stubs of restic and rclone. The drill `volumes` has the real programs. */
 

@@ -1,5 +1,5 @@
 import { X509Certificate, createPrivateKey } from "node:crypto";
-import { clientCertificate } from "../../../components/certificates/clientCertificate";
+import { clientCertificate } from "../../../components/shared/certificates/clientCertificate";
 import { certificateAuthority, ed25519 } from "../../support/controlPlanes";
 
 const validity = {

@@ -1,5 +1,5 @@
 import { parse } from "yaml";
-import { kubeconfig } from "../../../components/certificates/kubeconfig";
+import { kubeconfig } from "../../../components/shared/certificates/kubeconfig";
 
 describe("the kubeconfig", () => {
   const text = kubeconfig(

@@ -1,5 +1,8 @@
-import { firewallRules, vpsFirewallRules } from "../../../components/machines/firewallRules";
-import { publishedPorts } from "../../../components/gateway/publishedPorts";
+import {
+  firewallRules,
+  vpsFirewallRules,
+} from "../../../components/talosNode/machines/firewallRules";
+import { publishedPorts } from "../../../components/shared/gateway/publishedPorts";
 import { settings } from "../../support/settings";
 
 const anyAddress = ["0.0.0.0/0", "::/0"];

@@ -1,12 +1,12 @@
 import { charts } from "../../../catalog";
 import { releaseValues } from "../../../catalog/values";
-import { dnsSolver } from "../../../components/dns/dns01";
+import { dnsSolver } from "../../../components/galeraDns/dns01";
 import {
   externalDnsValues,
   mariaDbOperatorValues,
   pdnsWebhookValues,
   powerDnsOperatorValues,
-} from "../../../components/dns/chartValues";
+} from "../../../components/galeraDns/chartValues";
 import { settings } from "../../support/settings";
 
 const externalDns = externalDnsValues(settings().dns.externalDns, ["example.org"], "hash");

@@ -1,4 +1,4 @@
-import { galeraLocalAddress } from "../../../components/dns/names";
+import { galeraLocalAddress } from "../../../components/galeraDns/names";
 
 test.each([
   ["10.96.0.0/12", "10.96.0.11"],

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import { databaseAccounts, type DnsCredentials } from "../../../components/dns/credentials";
+import { databaseAccounts, type DnsCredentials } from "../../../components/galeraDns/credentials";
 import { GaleraDns } from "../../../components/galeraDns";
-import { DerivedKeys } from "../../../components/keys/derivedKeys";
+import { DerivedKeys } from "../../../components/shared/keys/derivedKeys";
 import { type Recorded, record } from "../../support/record";
 import { type Overrides, type SettingsInput, settings } from "../../support/settings";
 import { standInCluster } from "../standInCluster";

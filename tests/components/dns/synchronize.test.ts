@@ -1,10 +1,10 @@
 import { gunzipSync } from "node:zlib";
 import type { DataContext } from "../../../cli/backups/loss/loss";
 import { dnsStore } from "../../../cli/backups/recovery/dns";
-import { synchronizeZones } from "../../../components/dns/synchronize";
-import { recordObjectName } from "../../../components/dns/zoneObjects";
-import type { Call } from "../../../components/kubernetes/connection";
-import { type Json, objectsAt, valueAt } from "../../../config/base/json";
+import { synchronizeZones } from "../../../components/galeraDns/synchronize";
+import { recordObjectName } from "../../../components/galeraDns/zoneObjects";
+import type { Call } from "../../../components/shared/kubernetes/connection";
+import { type Json, objectsAt, valueAt } from "../../../base/json";
 import { settings } from "../../support/settings";
 
 /* The drill `zone-edits` runs the Job and the operator. */

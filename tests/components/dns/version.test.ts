@@ -1,4 +1,4 @@
-import { isAtLeast } from "../../../components/dns/version";
+import { isAtLeast } from "../../../components/galeraDns/version";
 
 test.each([
   ["5.0.7", "5.0.0", true],

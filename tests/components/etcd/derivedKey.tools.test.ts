@@ -1,11 +1,11 @@
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { ageKey, ageKeyPair } from "../../../config/base/secrets/ageIdentity";
-import { type Json, objectsAt, textAt } from "../../../config/base/json";
-import { deriveKey } from "../../../config/base/secrets/derive";
-import { run, runSync } from "../../../config/base/processes";
-import { toStrings } from "../../../config/base/values";
+import { ageKey, ageKeyPair } from "../../../base/secrets/ageIdentity";
+import { type Json, objectsAt, textAt } from "../../../base/json";
+import { deriveKey } from "../../../base/secrets/derive";
+import { run, runSync } from "../../../base/processes";
+import { toStrings } from "../../../base/values";
 import { opened } from "../dns/recordedDns";
 import { recordWithBackup, snapshotSettings } from "./recordedSnapshots";
 

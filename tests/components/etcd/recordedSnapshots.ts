@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { EtcdSnapshots } from "../../../components/services/etcdSnapshots";
-import { DerivedKeys } from "../../../components/keys/derivedKeys";
+import { EtcdSnapshots } from "../../../components/hybridCluster/etcdSnapshots";
+import { DerivedKeys } from "../../../components/shared/keys/derivedKeys";
 import { withBackupSettings } from "../../../config/model/backups/destination";
 import type { Settings } from "../../../config/sections/settings";
 import { type Recorded, record } from "../../support/record";

@@ -1,6 +1,6 @@
-import { probeApiServer } from "../../../components/gate/apiServer";
-import { clientCertificate } from "../../../components/certificates/clientCertificate";
-import { validFor } from "../../../components/certificates/validity";
+import { probeApiServer } from "../../../components/talosNode/gate/apiServer";
+import { clientCertificate } from "../../../components/shared/certificates/clientCertificate";
+import { validFor } from "../../../components/shared/certificates/validity";
 import {
   type Authorities,
   certificateAuthority,

@@ -1,9 +1,9 @@
-import type { ApiServerStatus } from "../../../components/gate/apiServer";
-import type { ControlPlane, StatusClients } from "../../../components/gate/clusterStatus";
-import { awaitControlPlanes } from "../../../components/gate/controlPlaneGate";
-import type { EtcdMembersResult } from "../../../components/gate/etcdMembers";
-import type { GatePhase, GateRequest } from "../../../components/gate/gateRequest";
-import { isNewCluster } from "../../../components/gate/newCluster";
+import type { ApiServerStatus } from "../../../components/talosNode/gate/apiServer";
+import type { ControlPlane, StatusClients } from "../../../components/talosNode/gate/clusterStatus";
+import { awaitControlPlanes } from "../../../components/talosNode/gate/controlPlaneGate";
+import type { EtcdMembersResult } from "../../../components/talosNode/gate/etcdMembers";
+import type { GatePhase, GateRequest } from "../../../components/talosNode/gate/gateRequest";
+import { isNewCluster } from "../../../components/talosNode/gate/newCluster";
 import { hangSeconds } from "../../support/hang";
 
 const controlPlanes: readonly ControlPlane[] = ["a", "b", "c"].map((name, index) => ({

@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
-import { guardNodeUpdate } from "../../../components/gate/dumpGuard";
-import { GateHooks } from "../../../components/gate/gateHooks";
-import { setMocks } from "../../../components/run/mocks";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { deployedResources } from "../../../config/base/pulumi/stackState";
-import { appDeploymentType } from "../../../config/deployed/apps/lostDatabases";
+import { guardNodeUpdate } from "../../../platform/apps/components/dumpGuard";
+import { GateHooks } from "../../../components/talosNode/gate/gateHooks";
+import { setMocks } from "../../../components/shared/run/mocks";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { deployedResources } from "../../../base/pulumi/stackState";
+import { appDeploymentType } from "../../../platform/apps/deployed/lostDatabases";
 import { closeFakes, FakeCluster } from "../../support/fakeCluster";
 import {
   confirmedAgo,
@@ -16,7 +16,7 @@ import {
 
 /* Under plain Pulumi, the gate stops before a change that stops the node of a database on no volume. */
 
-jest.mock("../../../config/base/pulumi/stackState");
+jest.mock("../../../base/pulumi/stackState");
 
 const urnOf = (type: string): string => `urn:pulumi:test::test::${type}::node`;
 const update = (type: string, oldInputs: object, changes: object) =>

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import { GateHooks, type GateHooksArgs } from "../../../components/gate/gateHooks";
-import { ChangeLock } from "../../../components/gate/changeLock";
-import { setMocks } from "../../../components/run/mocks";
+import { GateHooks, type GateHooksArgs } from "../../../components/talosNode/gate/gateHooks";
+import { ChangeLock } from "../../../components/talosNode/gate/changeLock";
+import { setMocks } from "../../../components/shared/run/mocks";
 import {
   type Authorities,
   certificateAuthority,

@@ -11,8 +11,8 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { pullSpec } from "../../../components/inference/modelServer";
-import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { pullSpec } from "../../../components/gpuInference/modelServer";
+import { type JsonObject, objectsAt, textAt, valueAt } from "../../../base/json";
 import { models } from "./recordedInference";
 import { hangSeconds } from "../../support/hang";
 

@@ -5,32 +5,32 @@ import {
   rejectSuspendedByRestore,
   rejectUnfinishedRestore,
   switchToRecreate,
-} from "../../../components/apps/deploymentHooks";
-import { rollOutGalera } from "../../../components/dns/galera/rollout";
-import { synchronizeZones } from "../../../components/dns/synchronize";
-import { recordObjectName } from "../../../components/dns/zoneObjects";
-import { applyDefinitions } from "../../../components/helm/chartDefinitions";
+} from "../../../platform/apps/components/deploymentHooks";
+import { rollOutGalera } from "../../../components/galeraDns/galera/rollout";
+import { synchronizeZones } from "../../../components/galeraDns/synchronize";
+import { recordObjectName } from "../../../components/galeraDns/zoneObjects";
+import { applyDefinitions } from "../../../components/shared/helm/chartDefinitions";
 import {
   ApiError,
   type Call,
   type Connection,
   UnreachableError,
-} from "../../../components/kubernetes/connection";
-import { untilApplied } from "../../../components/kubernetes/operatorUpdates";
-import { awaitPolicy } from "../../../components/platform/ownNames";
+} from "../../../components/shared/kubernetes/connection";
+import { untilApplied } from "../../../components/shared/kubernetes/operatorUpdates";
+import { awaitPolicy } from "../../../components/hybridCluster/services/ownNames";
 import { flavors } from "../../../components/vault/flavors";
 import { restartOutdatedPods } from "../../../components/vault/restart";
-import { configHashKey } from "../../../components/workloads/configHash";
-import { type Json, type JsonObject, mergeJson, textAt } from "../../../config/base/json";
-import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
-import * as processes from "../../../config/base/processes";
+import { configHashKey } from "../../../components/shared/workloads/configHash";
+import { type Json, type JsonObject, mergeJson, textAt } from "../../../base/json";
+import type { Pod } from "../../../base/kubernetes/kinds/builtIn";
+import * as processes from "../../../base/processes";
 import { settings } from "../../support/settings";
 import { advance, after, expectToSurvive, Network, now } from "./network";
 
 jest.mock("node:timers/promises", () => ({
   setTimeout: jest.requireActual<typeof import("./network")>("./network").sleep,
 }));
-jest.mock("../../../config/base/processes");
+jest.mock("../../../base/processes");
 
 const notFound = (): never => {
   throw new ApiError(404, "NotFound", "not found");

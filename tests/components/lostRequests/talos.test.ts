@@ -1,30 +1,44 @@
 import * as pulumi from "@pulumi/pulumi";
-import * as apiServer from "../../../components/gate/apiServer";
-import { type EtcdMembersResult, listEtcdMembers } from "../../../components/gate/etcdMembers";
-import { GateHooks } from "../../../components/gate/gateHooks";
-import { hasEtcdData, listResources, machineStage } from "../../../components/gate/machineState";
-import { LostCallError } from "../../../components/gate/talosApi";
-import { type Hardware, readHardware, wipe } from "../../../components/machines/own/hardware";
-import { planInstallation } from "../../../components/machines/own/installation";
-import { awaitInstallation, prepareMachine } from "../../../components/machines/own/ownMachine";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import * as apiServer from "../../../components/talosNode/gate/apiServer";
+import {
+  type EtcdMembersResult,
+  listEtcdMembers,
+} from "../../../components/talosNode/gate/etcdMembers";
+import { GateHooks } from "../../../components/talosNode/gate/gateHooks";
+import {
+  hasEtcdData,
+  listResources,
+  machineStage,
+} from "../../../components/talosNode/gate/machineState";
+import { LostCallError } from "../../../components/talosNode/gate/talosApi";
+import {
+  type Hardware,
+  readHardware,
+  wipe,
+} from "../../../components/talosNode/machines/own/hardware";
+import { planInstallation } from "../../../components/talosNode/machines/own/installation";
+import {
+  awaitInstallation,
+  prepareMachine,
+} from "../../../components/talosNode/machines/own/ownMachine";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import type { MachineNode } from "../../../config/model/nodes/topology";
 import { after, expectToSurvive, type Network, now } from "./network";
 
 jest.mock("node:timers/promises", () => ({
   setTimeout: jest.requireActual<typeof import("./network")>("./network").sleep,
 }));
-jest.mock("../../../components/run/hooks", () => ({
+jest.mock("../../../components/shared/run/hooks", () => ({
   resourceHook: (_name: string, callback: unknown) => ({ callback }),
   errorHook: () => ({}),
   report: () => undefined,
 }));
-jest.mock("../../../components/certificates/clientCertificate");
-jest.mock("../../../components/gate/apiServer");
-jest.mock("../../../components/gate/etcdMembers");
-jest.mock("../../../components/gate/machineState");
-jest.mock("../../../components/machines/own/hardware");
-jest.mock("../../../components/machines/own/installation");
+jest.mock("../../../components/shared/certificates/clientCertificate");
+jest.mock("../../../components/talosNode/gate/apiServer");
+jest.mock("../../../components/talosNode/gate/etcdMembers");
+jest.mock("../../../components/talosNode/gate/machineState");
+jest.mock("../../../components/talosNode/machines/own/hardware");
+jest.mock("../../../components/talosNode/machines/own/installation");
 
 const lose = (): never => {
   throw new LostCallError("no response within 5 s");

@@ -5,13 +5,13 @@ import {
   gibOf,
   type Hardware,
   mainboardOf,
-} from "../../../components/machines/own/hardware";
+} from "../../../components/talosNode/machines/own/hardware";
 import {
   afterReset,
   atStake,
   planInstallation,
   resetLabels,
-} from "../../../components/machines/own/installation";
+} from "../../../components/talosNode/machines/own/installation";
 import type { MachineNode } from "../../../config/model/nodes/topology";
 import {
   content,

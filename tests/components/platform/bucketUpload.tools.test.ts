@@ -11,7 +11,7 @@ import {
   bucketVariables,
   sourceFile,
   uploadScript,
-} from "../../../components/uploads/bucketUpload";
+} from "../../../components/shared/uploads/bucketUpload";
 import { rcloneEnvironment } from "../../../cli/stack/bucket/rclone";
 import { finished } from "../../support/engine";
 

@@ -1,6 +1,6 @@
 import { charts } from "../../../catalog";
-import type { ClusterIssuerSpec } from "../../../components/platform/clusterIssuer";
-import { CertManager } from "../../../components/platform/certManager";
+import type { ClusterIssuerSpec } from "../../../components/hybridCluster/services/clusterIssuer";
+import { CertManager } from "../../../components/hybridCluster/services/certManager";
 import { record } from "../../support/record";
 import { Earlier, leaves, named, releases } from "./recordings";
 

@@ -1,4 +1,4 @@
-import { skippedVersionError } from "../../../components/helm/chartUpgrade";
+import { skippedVersionError } from "../../../components/shared/helm/chartUpgrade";
 
 it.each([
   ["1.20.2", "1.20.5", false],

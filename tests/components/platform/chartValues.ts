@@ -1,10 +1,10 @@
 import { type InstalledChart, charts } from "../../../catalog";
 import { releaseValues } from "../../../catalog/values";
-import { certManagerValues } from "../../../components/platform/certManagerValues";
-import { ciliumValues } from "../../../components/platform/ciliumValues";
-import { hcloudCsiValues } from "../../../components/platform/hcloudCsiValues";
-import { localPathValues } from "../../../components/platform/localPathValues";
-import { proxmoxCsiValues } from "../../../components/platform/proxmoxCsiValues";
+import { certManagerValues } from "../../../components/hybridCluster/services/certManagerValues";
+import { ciliumValues } from "../../../components/hybridCluster/services/ciliumValues";
+import { hcloudCsiValues } from "../../../components/hybridCluster/services/hcloudCsiValues";
+import { localPathValues } from "../../../components/hybridCluster/services/localPathValues";
+import { proxmoxCsiValues } from "../../../components/hybridCluster/services/proxmoxCsiValues";
 import { mtuChain } from "../../../config/model/network/mtuChain";
 
 const defaultClass = "proxmox";

@@ -1,7 +1,7 @@
 import { charts } from "../../../catalog";
 import { gatewayApiVersion } from "../../../catalog/gatewayApi";
 import type { ChartValues } from "../../../catalog/values";
-import { ClusterNetwork } from "../../../components/platform/clusterNetwork";
+import { ClusterNetwork } from "../../../components/hybridCluster/services/clusterNetwork";
 import { mtuChain } from "../../../config/model/network/mtuChain";
 import { record } from "../../support/record";
 import { named, releases } from "./recordings";

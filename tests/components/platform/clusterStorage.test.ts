@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
 import { charts } from "../../../catalog";
-import { ClusterStorage } from "../../../components/platform/clusterStorage";
-import { datastoreChangeError } from "../../../components/platform/fixedDatastores";
-import type { hcloudCsiValues } from "../../../components/platform/hcloudCsiValues";
-import type { proxmoxCsiValues } from "../../../components/platform/proxmoxCsiValues";
-import { proxmoxCsiAccount } from "../../../components/platform/proxmoxCsiAccount";
+import { ClusterStorage } from "../../../components/hybridCluster/services/clusterStorage";
+import { datastoreChangeError } from "../../../components/hybridCluster/services/fixedDatastores";
+import type { hcloudCsiValues } from "../../../components/hybridCluster/services/hcloudCsiValues";
+import type { proxmoxCsiValues } from "../../../components/hybridCluster/services/proxmoxCsiValues";
+import { proxmoxCsiAccount } from "../../../components/hybridCluster/services/proxmoxCsiAccount";
 import { privateRoot } from "../../support/privateRoot";
 import { record, type Recorded, type Simulation } from "../../support/record";
 import { prodNodes, settings } from "../../support/settings";

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import { ClusterNetwork } from "../../../components/platform/clusterNetwork";
-import { type Environment, gatewaySpec } from "../../../components/gateway/gateway";
-import { sharedGateway } from "../../../components/platform/sharedGateway";
+import { ClusterNetwork } from "../../../components/hybridCluster/services/clusterNetwork";
+import { type Environment, gatewaySpec } from "../../../components/shared/gateway/gateway";
+import { sharedGateway } from "../../../components/hybridCluster/services/sharedGateway";
 import { mtuChain } from "../../../config/model/network/mtuChain";
 import fc from "../../support/properties";
 import { record } from "../../support/record";

@@ -1,6 +1,6 @@
 import fc from "../../support/properties";
-import { ciliumValues } from "../../../components/platform/ciliumValues";
-import { localPathValues } from "../../../components/platform/localPathValues";
+import { ciliumValues } from "../../../components/hybridCluster/services/ciliumValues";
+import { localPathValues } from "../../../components/hybridCluster/services/localPathValues";
 import { inferenceSchema } from "../../../config/sections/inference";
 import { mtuChain } from "../../../config/model/network/mtuChain";
 import { homeRegion, topology } from "../../../config/model/nodes/labels";

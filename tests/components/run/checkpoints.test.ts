@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { requireCheckpoints } from "../../../components/run/checkpoints";
+import { requireCheckpoints } from "../../../components/shared/run/checkpoints";
 
 jest.mock("@pulumi/pulumi", () => ({ runtime: { getEngine: jest.fn(), isDryRun: jest.fn() } }));
 

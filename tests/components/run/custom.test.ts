@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { type CustomContext, runCustom } from "../../../components/stack/custom";
+import { type CustomContext, runCustom } from "../../../platform/stages/custom";
 
 const context = { settings: { cluster: { name: "mine" } } } as CustomContext;
 

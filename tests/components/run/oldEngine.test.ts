@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { warnOfOldEngine } from "../../../components/run/oldEngine";
+import { warnOfOldEngine } from "../../../components/shared/run/oldEngine";
 
 jest.mock("@pulumi/pulumi", () => ({ requirePulumiVersion: jest.fn(), log: { warn: jest.fn() } }));
 

@@ -3,7 +3,7 @@ import {
   externalSecretSpec,
   pushSecretSpec,
   refreshInterval,
-} from "../../../components/secrets/serviceSecret";
+} from "../../../components/vault/secrets/serviceSecret";
 import { record } from "../../support/record";
 import { settings } from "../../support/settings";
 

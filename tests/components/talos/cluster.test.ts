@@ -1,10 +1,10 @@
-import { withDeployedAdmission } from "../../../components/talos/cluster";
-import { serializeDocument } from "../../../components/talos/document";
-import { nodeDocuments } from "../../../components/talos/machineDocuments";
-import { type Json, mergeJson, valueAt } from "../../../config/base/json";
-import { upgradeVariable, wholeUpgradeVariable } from "../../../config/base/pulumi/repairRun";
-import { replaceVariable } from "../../../config/base/pulumi/replaceRun";
-import { restoreVariable } from "../../../config/base/pulumi/restoreRun";
+import { withDeployedAdmission } from "../../../components/talosNode/machineConfig/cluster";
+import { serializeDocument } from "../../../components/talosNode/machineConfig/document";
+import { nodeDocuments } from "../../../components/talosNode/machineConfig/machineDocuments";
+import { type Json, mergeJson, valueAt } from "../../../base/json";
+import { upgradeVariable, wholeUpgradeVariable } from "../../../config/run/repairRun";
+import { replaceVariable } from "../../../config/run/replaceRun";
+import { restoreVariable } from "../../../config/run/restoreRun";
 import { patchesOf } from "../../../config/deployed/state/nodes";
 import { clusterMtu } from "../../../config/model/network/mtuChain";
 import type { Settings } from "../../../config/sections/settings";

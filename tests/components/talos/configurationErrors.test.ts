@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import {
   rejectedRebootHook,
   talosWaitHooks,
-} from "../../../components/machines/configurationErrors";
+} from "../../../components/talosNode/machines/configurationErrors";
 import type { NodeSettings } from "../../../config/sections/settings";
 import { record } from "../../support/record";
 

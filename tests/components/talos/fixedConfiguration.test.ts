@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { fixedSettingChange } from "../../../components/talos/fixedConfiguration";
+import { fixedSettingChange } from "../../../components/talosNode/machineConfig/fixedConfiguration";
 
 interface Values {
   readonly podCidr?: string;

@@ -1,8 +1,8 @@
 import { type ClusterSettings, HybridCluster, setMocks, TalosNode } from "../../../api";
-import { lanRules } from "../../../components/talos/lanRules";
-import { allSecretKeys } from "../../../config/base/secrets/coreSecrets";
+import { lanRules } from "../../../components/talosNode/machineConfig/lanRules";
+import { allSecretKeys } from "../../../config/names/coreSecrets";
 import { validate } from "../../../platform/settings/validate";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import { exampleInput } from "../../support/examples";
 
 /** The last numbers of the addresses in a rule. */

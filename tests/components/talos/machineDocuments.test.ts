@@ -1,9 +1,12 @@
 import { parse } from "yaml";
 import { defaultVersions } from "../../../catalog/images";
 import { mtuChain } from "../../../config/model/network/mtuChain";
-import { serializeDocument } from "../../../components/talos/document";
-import { machinePatch } from "../../../components/talos/machine";
-import { addressDocument, machineDocuments } from "../../../components/talos/machineDocuments";
+import { serializeDocument } from "../../../components/talosNode/machineConfig/document";
+import { machinePatch } from "../../../components/talosNode/machineConfig/machine";
+import {
+  addressDocument,
+  machineDocuments,
+} from "../../../components/talosNode/machineConfig/machineDocuments";
 import type { NodeSettings, Settings } from "../../../config/sections/settings";
 import { homeNode, prodNodes, settings } from "../../support/settings";
 

@@ -1,13 +1,13 @@
-import { Connection } from "../../../components/kubernetes/connection";
-import { nodeSchematic } from "../../../components/talos/schematic";
-import { serializeDocument } from "../../../components/talos/document";
-import { machinePatch } from "../../../components/talos/machine";
-import { pendingSchematics } from "../../../components/talos/pendingSchematics";
-import type { Json, JsonObject } from "../../../config/base/json";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { Connection } from "../../../components/shared/kubernetes/connection";
+import { nodeSchematic } from "../../../components/talosNode/machineConfig/schematic";
+import { serializeDocument } from "../../../components/talosNode/machineConfig/document";
+import { machinePatch } from "../../../components/talosNode/machineConfig/machine";
+import { pendingSchematics } from "../../../components/talosNode/machineConfig/pendingSchematics";
+import type { Json, JsonObject } from "../../../base/json";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import type { Settings } from "../../../config/sections/settings";
 import { schematicAnnotation } from "../../../config/model/nodes/schematicId";
-import { simulatedVariable } from "../../../config/base/pulumi/simulatedRun";
+import { simulatedVariable } from "../../../config/run/simulatedRun";
 import { homeNode, settings, vpsNode } from "../../support/settings";
 
 const old: Settings = {

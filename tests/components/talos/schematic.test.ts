@@ -6,7 +6,7 @@ import {
   schematic,
   snapshotLabels,
   snapshotSelector,
-} from "../../../components/talos/schematic";
+} from "../../../components/talosNode/machineConfig/schematic";
 import { prodNodes, settings } from "../../support/settings";
 
 const plainId = "376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba";

@@ -1,6 +1,6 @@
-import { nodeDocuments } from "../../../components/talos/machineDocuments";
-import { withDeployedTimeSource } from "../../../components/talos/time";
-import { type Json, valueAt } from "../../../config/base/json";
+import { nodeDocuments } from "../../../components/talosNode/machineConfig/machineDocuments";
+import { withDeployedTimeSource } from "../../../components/talosNode/machineConfig/time";
+import { type Json, valueAt } from "../../../base/json";
 import { newestTalos, previousTalos } from "../../../catalog/talosVersions";
 import { clusterMtu } from "../../../config/model/network/mtuChain";
 import type { Site } from "../../../config/sections/settings";

@@ -1,5 +1,5 @@
-import { nowhere, podsLosingDriver } from "../../../components/deletions/csiUsers";
-import type { Json, JsonObject } from "../../../config/base/json";
+import { nowhere, podsLosingDriver } from "../../../components/hybridCluster/deletions/csiUsers";
+import type { Json, JsonObject } from "../../../base/json";
 
 const pod = (name: string, nodeName: string, phase = "Running", driver = "secrets-store") => ({
   metadata: { namespace: "shop", name },

@@ -6,7 +6,7 @@ import { rootCertificates } from "node:tls";
 import * as pulumi from "@pulumi/pulumi";
 import { renderedFiles } from "../../../cli/deploy/render/renderedFiles";
 import { withFilesBeside } from "../../../config/file/filesBeside";
-import { type Json, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import { type Json, objectAt, objectsAt, textAt } from "../../../base/json";
 import {
   fixedSettingsOf,
   fixedSettingWarnings,
@@ -15,7 +15,7 @@ import { installedPods } from "../../../config/model/cluster/memory";
 import type { Settings } from "../../../config/sections/settings";
 import { requiredSecrets } from "../../../config/model/cluster/neededSecrets";
 import { validate } from "../../../platform/settings/validate";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import { packViolations } from "../../features/packViolations";
 import { exampleInput } from "../../support/examples";
 import { recordStack, type Sections } from "../../support/featureExamples";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Vault } from "../../../components/vault";
-import type { VaultSecretKey } from "../../../config/base/secrets/coreSecrets";
+import type { VaultSecretKey } from "../../../config/names/coreSecrets";
 import { machineSecrets } from "../../support/machineSecrets";
 import { type Recorded, record } from "../../support/record";
 import { type Overrides, type SettingsInput, settings } from "../../support/settings";

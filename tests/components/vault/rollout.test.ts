@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { ClusterProvider } from "../../../components/kubernetes/clusterProvider";
-import { ApiError, type Connection } from "../../../components/kubernetes/connection";
+import { ClusterProvider } from "../../../components/shared/kubernetes/clusterProvider";
+import { ApiError, type Connection } from "../../../components/shared/kubernetes/connection";
 import { restartOutdatedPods } from "../../../components/vault/restart";
 import { recordVault } from "./recordedVault";
 

@@ -2,8 +2,8 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { root } from "../../../config/base/root";
-import { createTemporaryFolder } from "../../../config/base/temporaryFolder";
+import { root } from "../../../base/root";
+import { createTemporaryFolder } from "../../../base/temporaryFolder";
 
 let parent: string;
 beforeEach(() => {
@@ -16,7 +16,7 @@ afterEach(() => {
 it("removes the folder of a killed process, and none of a running one or of another machine", () => {
   const running = path.basename(createTemporaryFolder("run", parent));
   const script = `require("./tools/loader/typescript.js");
-    const folder = require("./config/base/temporaryFolder.ts").createTemporaryFolder("credentials", process.argv[1]);
+    const folder = require("./base/temporaryFolder.ts").createTemporaryFolder("credentials", process.argv[1]);
     require("node:fs").writeFileSync(folder + "/kubeconfig", "key");
     process.kill(process.pid, "SIGKILL");`;
   const { pid, signal } = spawnSync(process.execPath, ["-e", script, parent], { cwd: root });

@@ -4,12 +4,12 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
-import { withoutUrlCredentials } from "../../../config/base/render/credentials";
-import { RenderFailure } from "../../../config/base/render/errors";
-import { runRenderer } from "../../../config/base/render/renderer";
-import { findInIndex } from "../../../config/base/render/repositoryIndex";
-import { Transfers } from "../../../config/base/render/transfers";
-import { run } from "../../../config/base/processes";
+import { withoutUrlCredentials } from "../../../base/render/credentials";
+import { RenderFailure } from "../../../base/render/errors";
+import { runRenderer } from "../../../base/render/renderer";
+import { findInIndex } from "../../../base/render/repositoryIndex";
+import { Transfers } from "../../../base/render/transfers";
+import { run } from "../../../base/processes";
 
 /* Downloads of charts as far as they need no Helm. `lab/tests/chartDownloads.test.ts` has the rest. */
 

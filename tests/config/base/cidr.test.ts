@@ -1,5 +1,5 @@
 import fc from "../../support/properties";
-import { contains, isNetwork, networkOf, overlap, rangeOf } from "../../../config/base/cidr";
+import { contains, isNetwork, networkOf, overlap, rangeOf } from "../../../base/cidr";
 
 const ipv4Cidr = fc
   .tuple(fc.ipV4(), fc.integer({ min: 0, max: 32 }))

@@ -1,5 +1,5 @@
-import { signatureKey } from "../../../config/base/pulumi/engineValues";
-import { deriveKey, deriveText } from "../../../config/base/secrets/derive";
+import { signatureKey } from "../../../base/pulumi/engineValues";
+import { deriveKey, deriveText } from "../../../base/secrets/derive";
 import { keyNumberOf } from "../../../config/sections/keyNumbers";
 import { seedIn } from "../../../config/deployed/state/seed";
 

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { gatewayApiChart } from "../../../config/base/kubernetes/gatewayApiChart";
+import { gatewayApiChart } from "../../../config/run/gatewayApiChart";
 
 const checkout = mkdtempSync(path.join(tmpdir(), "hybrid-chart-"));
 afterAll(() => {

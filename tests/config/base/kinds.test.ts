@@ -1,5 +1,5 @@
-import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
-import type { PostgresCluster } from "../../../config/base/kubernetes/kinds/cloudNativePg";
+import type { Pod } from "../../../base/kubernetes/kinds/builtIn";
+import type { PostgresCluster } from "../../../base/kubernetes/kinds/cloudNativePg";
 
 /* The check of the types fails if one of these lines compiles. */
 

@@ -7,8 +7,8 @@ import {
   run,
   type RunOptions,
   runSync,
-} from "../../../config/base/processes";
-import { pulumiArguments, runPulumi, runPulumiSync } from "../../../config/base/pulumi/process";
+} from "../../../base/processes";
+import { pulumiArguments, runPulumi, runPulumiSync } from "../../../base/pulumi/process";
 
 const shell = (script: string, options?: RunOptions) => run("sh", ["-c", script], options);
 

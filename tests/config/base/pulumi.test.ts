@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { inspect } from "node:util";
 import { thisMachine } from "../../../cli/base/machine";
-import { PulumiCli } from "../../../config/base/pulumi/cli";
-import { withFix } from "../../../config/base/pulumi/error";
-import { isEmpty, parseState } from "../../../config/base/pulumi/state";
-import { packageDirectory } from "../../../config/base/root";
+import { PulumiCli } from "../../../base/pulumi/cli";
+import { withFix } from "../../../base/pulumi/error";
+import { isEmpty, parseState } from "../../../base/pulumi/state";
+import { packageDirectory } from "../../../base/root";
 import { fakePulumi } from "../../support/fakePulumi";
 import { fakeContext } from "../../support/runHybrid";
 

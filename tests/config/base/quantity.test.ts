@@ -1,4 +1,4 @@
-import { parseQuantity } from "../../../config/base/quantity";
+import { parseQuantity } from "../../../base/quantity";
 
 it.each([
   ["250m", 0.25],

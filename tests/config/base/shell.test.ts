@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { shellWord } from "../../../config/base/shell";
+import { shellWord } from "../../../base/shell";
 
 it.each([
   "plan.json",

@@ -1,7 +1,7 @@
 import { runInNewContext } from "node:vm";
 import * as pulumi from "@pulumi/pulumi";
-import { mergeJson, valueAt as jsonAt } from "../../../config/base/json";
-import { isPlainObject, mergeValues, valueAt } from "../../../config/base/values";
+import { mergeJson, valueAt as jsonAt } from "../../../base/json";
+import { isPlainObject, mergeValues, valueAt } from "../../../base/values";
 
 describe("mergeValues", () => {
   it("merges maps, replaces other values and removes null", () => {

@@ -1,4 +1,4 @@
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { newestTalos, previousTalos } from "../../../catalog/talosVersions";
 import { isExemptible } from "../../../config/problems/finding";
 import { validate } from "../../../platform/settings/validate";

@@ -1,7 +1,7 @@
 import { parse } from "yaml";
 import { ConfigError } from "../../../config/problems/configError";
 import { validate } from "../../../platform/settings/validate";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import { exampleInput } from "../../support/examples";
 
 function fullVm(memoryMiB: number) {

@@ -1,5 +1,5 @@
-import { devicePluginValues } from "../../../components/inference/gpuChartValues";
-import { machinePatch } from "../../../components/talos/machine";
+import { devicePluginValues } from "../../../components/gpuInference/gpuChartValues";
+import { machinePatch } from "../../../components/talosNode/machineConfig/machine";
 import { hasGpu } from "../../../config/model/nodes/labels";
 import { offeredExemption } from "../../../config/problems/exemption";
 import { validate } from "../../../platform/settings/validate";

@@ -4,7 +4,7 @@ import path from "node:path";
 import { stringify } from "yaml";
 import { privateRoots } from "../../../config/model/network/trustedRoots";
 import type { Settings } from "../../../config/sections/settings";
-import { parseSettings } from "../../../config/stackSettings";
+import { parseSettings } from "../../../platform/stackFile/stackSettings";
 import { privateRoot } from "../../support/privateRoot";
 import { settingsInput } from "../../support/settings";
 

@@ -1,14 +1,14 @@
-import { machineDocuments } from "../../../components/talos/machineDocuments";
+import { machineDocuments } from "../../../components/talosNode/machineConfig/machineDocuments";
 import { homeClassChanges, nodeChanges } from "../../../config/deployed/changes/nodeChanges";
-import { volumeProblems } from "../../../config/deployed/apps/changes";
-import { appsIn } from "../../../config/model/apps/resolved";
+import { volumeProblems } from "../../../platform/apps/deployed/changes";
+import { appsIn } from "../../../platform/apps/model/resolved";
 import { type DeployedNode, machineKeysOf } from "../../../config/deployed/state/nodes";
-import { failureImpactSummary } from "../../../config/model/cluster/failureImpact";
+import { failureImpactSummary } from "../../../platform/settings/failureImpact";
 import { clusterMtu } from "../../../config/model/network/mtuChain";
 import type { Settings } from "../../../config/sections/settings";
 import { neededCoreSecrets } from "../../../config/model/cluster/neededSecrets";
 import { validate } from "../../../platform/settings/validate";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import { exampleInput } from "../../support/examples";
 import { machineNode } from "../../support/hardware";
 

@@ -3,11 +3,11 @@ import path from "node:path";
 import { unmetNeeds } from "../../../cli/commands/restore/unmetNeeds";
 import { validateMachineConfigs } from "../../../cli/deploy/render/machineConfigs";
 import { talosPage, withOwnedFieldTable } from "../../../cli/schema/ownedFieldTable";
-import { root } from "../../../config/base/root";
+import { root } from "../../../base/root";
 import { ownedFields, patchedFields } from "../../../config/model/nodes/ownedFields";
 import type { Settings } from "../../../config/sections/settings";
 import { validate } from "../../../platform/settings/validate";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import { exampleInput } from "../../support/examples";
 import { settings, settingsInput } from "../../support/settings";
 

@@ -1,8 +1,8 @@
 import { judgeFindings } from "../../../config/checks/common/judgeFindings";
 import { placeholderProblems } from "../../../config/checks/input/placeholders";
-import { settingsSchema } from "../../../config/sections/stackSchema";
+import { settingsSchema } from "../../../platform/settings/schema";
 import { validate } from "../../../platform/settings/validate";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import { merged, settingsInput } from "../../support/settings";
 
 const own: unknown = JSON.parse(

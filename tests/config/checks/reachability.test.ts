@@ -1,6 +1,6 @@
-import { parseStackFile } from "../../../config/file/stackText";
+import { parseStackFile } from "../../../platform/stackFile/stackText";
 import { validate } from "../../../platform/settings/validate";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import { completeNames, completeText, exampleInput } from "../../support/examples";
 import type { Sections } from "../../support/featureExamples";
 import { merged } from "../../support/settings";

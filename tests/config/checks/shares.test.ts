@@ -1,13 +1,13 @@
 import { imageFindings, space } from "../../../cli/health/doctor/space";
 import type { CheckContext } from "../../../cli/health/checks/check";
 import { backupLines } from "../../../cli/deploy/preview/backups";
-import { appsInState } from "../../../components/apps/deployedApps";
-import { completeAppsOf } from "../../../config/checks/common/appEntries";
-import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
-import { dataWarnings, volumeProblems } from "../../../config/deployed/apps/changes";
+import { appsInState } from "../../../platform/apps/components/deployedApps";
+import { completeAppsOf } from "../../../platform/apps/checks/appEntries";
+import { type JsonObject, objectsAt, textAt } from "../../../base/json";
+import { dataWarnings, volumeProblems } from "../../../platform/apps/deployed/changes";
 import type { Settings } from "../../../config/sections/settings";
 import { validate } from "../../../platform/settings/validate";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import { exampleInput } from "../../support/examples";
 import { recordStack } from "../../support/featureExamples";
 

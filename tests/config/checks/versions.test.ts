@@ -1,6 +1,6 @@
 import { versions } from "../../../config/checks/nodes/versions";
-import { isExactVersion } from "../../../catalog/chartVersion";
-import { isOlder, minorDistance, minorOf, versionIn } from "../../../config/base/versions";
+import { isExactVersion } from "../../../base/render/chartVersion";
+import { isOlder, minorDistance, minorOf, versionIn } from "../../../base/versions";
 import { versionObstacle } from "../../../catalog/talosVersions";
 import { settings } from "../../support/settings";
 

@@ -1,9 +1,9 @@
-import { dnsBackupSpec } from "../../../components/dns/backupJob";
+import { dnsBackupSpec } from "../../../components/galeraDns/backupJob";
 import { backupWarnings } from "../../../config/deployed/changes/backupChanges";
-import type { Json, JsonObject } from "../../../config/base/json";
+import type { Json, JsonObject } from "../../../base/json";
 import type { Settings } from "../../../config/sections/settings";
 import { validate } from "../../../platform/settings/validate";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import { everything } from "../../support/programGraph";
 import { settingsInput } from "../../support/settings";
 

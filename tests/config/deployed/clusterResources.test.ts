@@ -1,6 +1,6 @@
 import { clusterResources } from "../../../config/deployed/state/clusterResources";
 import { deployedStackOf } from "../../../config/deployed/changes/deployedSettings";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 
 const { hybridCluster, talosNode, configurationApply, server, release } = resourceType;
 const vault = "hybrid:secrets:Vault";

@@ -1,4 +1,4 @@
-import { nodeDocuments } from "../../../components/talos/machineDocuments";
+import { nodeDocuments } from "../../../components/talosNode/machineConfig/machineDocuments";
 import type { DeployedNode } from "../../../config/deployed/state/nodes";
 import { nodeEncryption as encryption } from "../../../config/model/storage/diskEncryption";
 import { replacementProblems } from "../../../config/deployed/changes/fixedSettings";

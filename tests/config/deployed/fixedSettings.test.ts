@@ -1,14 +1,14 @@
 import { readFileSync } from "node:fs";
 import { fixedInputChanges } from "../../../cli/deploy/guard/fixedInputs";
 import type { ResourceState } from "../../../cli/deploy/guard/plan";
-import { systemDiskError } from "../../../components/machines/systemDisk";
+import { systemDiskError } from "../../../components/talosNode/machines/systemDisk";
 import {
   fixedSettingProblems,
   fixedSettingsOf,
   fixedSettingWarnings,
 } from "../../../config/deployed/changes/fixedSettings";
 import type { Settings } from "../../../config/sections/settings";
-import { parseSettings } from "../../../config/stackSettings";
+import { parseSettings } from "../../../platform/stackFile/stackSettings";
 import { recordedFile } from "../../support/recordedState";
 import { homeNode, merged, vpsNode } from "../../support/settings";
 

@@ -1,24 +1,24 @@
 import * as pulumi from "@pulumi/pulumi";
-import { readyMadeEntries } from "../../../catalog/apps/entries";
-import type { ReadyMade } from "../../../catalog/apps/entry";
-import { declareInCode } from "../../../components/apps/fromTypeScript";
-import { withKeptVersions } from "../../../config/deployed/apps/keptVersions";
-import { resolveApp } from "../../../config/model/apps/resolve";
-import { type Release, releaseOf } from "../../../config/model/images/tags";
-import { holeOf, isOlder, needsOwner, releaseIn } from "../../../config/model/images/updatePath";
-import { imageVersion } from "../../../config/model/images/version";
-import type { AppSettings } from "../../../config/sections/app";
-import type { JsonObject } from "../../../config/base/json";
-import { containersOf } from "../../../config/model/apps/containers";
-import { exportedResources } from "../../../config/base/pulumi/stackState";
+import { readyMadeEntries } from "../../../platform/readyMade/entries";
+import type { ReadyMade } from "../../../platform/readyMade/entry";
+import { declareInCode } from "../../../platform/apps/components/fromTypeScript";
+import { withKeptVersions } from "../../../platform/apps/deployed/keptVersions";
+import { resolveApp } from "../../../platform/apps/model/resolve";
+import { type Release, releaseOf } from "../../../platform/apps/images/tags";
+import { holeOf, isOlder, needsOwner, releaseIn } from "../../../platform/apps/images/updatePath";
+import { imageVersion } from "../../../platform/apps/images/version";
+import type { AppSettings } from "../../../platform/apps/section";
+import type { JsonObject } from "../../../base/json";
+import { containersOf } from "../../../platform/apps/model/containers";
+import { exportedResources } from "../../../base/pulumi/stackState";
 import { validate } from "../../../platform/settings/validate";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import { isPinned } from "../../../policies/read/images";
 import { recordStack } from "../../support/featureExamples";
 import { settings, settingsInput } from "../../support/settings";
 
-jest.mock("../../../config/base/pulumi/stackState", () => ({
-  ...jest.requireActual<object>("../../../config/base/pulumi/stackState"),
+jest.mock("../../../base/pulumi/stackState", () => ({
+  ...jest.requireActual<object>("../../../base/pulumi/stackState"),
   exportedResources: jest.fn(() => []),
 }));
 

@@ -1,8 +1,8 @@
-import { bcrypt } from "../../../config/base/secrets/bcrypt";
+import { bcrypt } from "../../../base/secrets/bcrypt";
 import { changedKeyProblems, type KeyValues } from "../../../config/deployed/changes/changedKeys";
-import { deriveText } from "../../../config/base/secrets/derive";
+import { deriveText } from "../../../base/secrets/derive";
 import { keptSecretsIn } from "../../../migrations/state/keptSecrets";
-import { parseState } from "../../../config/base/pulumi/state";
+import { parseState } from "../../../base/pulumi/state";
 import { recordedText } from "../../support/recordedState";
 
 it("hashes a password as crypt(3) does", () => {

@@ -1,11 +1,11 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
-import { pendingUpgrade } from "../../../components/guards/changeGuard";
-import { serverWarnings, vmWarnings } from "../../../components/machines/machineStatus";
-import { checkConnection } from "../../../components/machines/movedVms";
+import { pendingUpgrade } from "../../../components/hybridCluster/guards/changeGuard";
+import { serverWarnings, vmWarnings } from "../../../components/talosNode/machines/machineStatus";
+import { checkConnection } from "../../../components/talosNode/machines/movedVms";
 import { vaultValues } from "../../../components/vault/values";
 import { refusalOf, type RefusedKey } from "../../../config/sections/changeRules";
-import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
+import { type JsonObject, objectAt, textAt } from "../../../base/json";
 import { deployedStackOf } from "../../../config/deployed/changes/deployedSettings";
 import {
   type DeployedStack,
@@ -25,13 +25,13 @@ import {
 import { unsealKeyAnnotation } from "../../../config/deployed/changes/unsealKey";
 import { parsePath, type Problem } from "../../../config/problems/problem";
 import { changesOf } from "../../../config/problems/untypedFix";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import type { Settings } from "../../../config/sections/settings";
-import { parseSettings } from "../../../config/stackSettings";
-import { features } from "../../../features";
+import { parseSettings } from "../../../platform/stackFile/stackSettings";
+import { features } from "../../../platform/features";
 import { recordedReleases, recordedText } from "../../support/recordedState";
 import { factsOf } from "../../support/runFacts";
-import { stackSchemaOf } from "../../../config/sections/stackSchema";
+import { stackSchemaOf } from "../../../platform/settings/schema";
 
 type Edits = Readonly<Record<string, unknown>>;
 

@@ -1,4 +1,4 @@
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { newestTalos, previousTalos } from "../../../catalog/talosVersions";
 import { withDeployedVersions } from "../../../config/deployed/state/versions";
 import { validate } from "../../../platform/settings/validate";

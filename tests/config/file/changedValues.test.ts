@@ -6,8 +6,8 @@ import { fakeContext } from "../../support/runHybrid";
 import { readYaml } from "../../../cli/base/files/yamlFile";
 import { secretFix } from "../../../config/problems/fix";
 import { ConfigError } from "../../../config/problems/configError";
-import { refuseMisreadValues } from "../../../config/file/rewriteGuard";
-import { parseStackFile } from "../../../config/file/stackText";
+import { refuseMisreadValues } from "../../../platform/stackFile/rewriteGuard";
+import { parseStackFile } from "../../../platform/stackFile/stackText";
 
 const places = {
   env: (entry: string) => `hybrid:apps:\n  - env:\n      ${entry}`,

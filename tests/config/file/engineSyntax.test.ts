@@ -1,4 +1,4 @@
-import { parseStackFile } from "../../../config/file/stackText";
+import { parseStackFile } from "../../../platform/stackFile/stackText";
 import { acceptedFile, refusedForms, withLine } from "./engineForms";
 
 describe("a stack file that the engine cannot read", () => {

@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { stringify } from "yaml";
-import { messageOf } from "../../../config/base/messageOf";
+import { messageOf } from "../../../base/messageOf";
 import { planZones } from "../../../config/model/dns/plan";
 import type { Settings } from "../../../config/sections/settings";
-import { parseSettings } from "../../../config/stackSettings";
+import { parseSettings } from "../../../platform/stackFile/stackSettings";
 import { loadSettings } from "../../support/loadSettings";
 import { settingsInput } from "../../support/settings";
 

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { readYaml } from "../../../cli/base/files/yamlFile";
-import { readStackFile } from "../../../config/file/stackFile";
-import { parseStackFile } from "../../../config/file/stackText";
+import { readStackFile } from "../../../platform/stackFile/stackFile";
+import { parseStackFile } from "../../../platform/stackFile/stackText";
 import { withLine } from "./engineForms";
 
 const list = (count: number, item: string): string => `[${Array(count).fill(item).join(",")}]`;

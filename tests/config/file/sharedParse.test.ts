@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { readStackFileAt, sharedStackFileAt } from "../../../config/file/stackFile";
+import { readStackFileAt, sharedStackFileAt } from "../../../platform/stackFile/stackFile";
 import { closeFakes, fakeProject } from "../../support/fakeCluster";
 
 afterEach(closeFakes);

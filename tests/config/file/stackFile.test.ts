@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { StackFileError, readStackFile } from "../../../config/file/stackFile";
+import { StackFileError, readStackFile } from "../../../platform/stackFile/stackFile";
 
 describe("readStackFile", () => {
   const root = mkdtempSync(path.join(tmpdir(), "stack-file-"));

@@ -1,8 +1,8 @@
 import { stringify } from "yaml";
 import { ConfigError } from "../../../config/problems/configError";
-import { parseSettings } from "../../../config/stackSettings";
-import { parseStackFile } from "../../../config/file/stackText";
-import { decodeText } from "../../../config/base/text";
+import { parseSettings } from "../../../platform/stackFile/stackSettings";
+import { parseStackFile } from "../../../platform/stackFile/stackText";
+import { decodeText } from "../../../base/text";
 import { settingsInput } from "../../support/settings";
 
 const config = (lines: string): unknown => parseStackFile(`config:\n${lines}`).config;

@@ -1,5 +1,5 @@
 import { storageBillables } from "../../../cli/deploy/cost/storageCost";
-import { sum } from "../../../config/base/sum";
+import { sum } from "../../../base/sum";
 import { allowanceBillables } from "../../../config/model/cost/allowanceCost";
 import type { Billable } from "../../../config/model/cost/billable";
 import { type Allowance, subjectOfKey } from "../../../config/model/storage/allowances";

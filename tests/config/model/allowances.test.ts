@@ -1,8 +1,8 @@
 import { parse } from "yaml";
-import { completeAppsOf } from "../../../config/checks/common/appEntries";
-import { keptClaimProblems } from "../../../config/deployed/apps/keptClaims";
+import { completeAppsOf } from "../../../platform/apps/checks/appEntries";
+import { keptClaimProblems } from "../../../platform/apps/deployed/keptClaims";
 import { allowanceQuota, allowancesIn } from "../../../config/model/storage/allowanceQuota";
-import { allowancesOf } from "../../../config/model/apps/allowances";
+import { allowancesOf } from "../../../platform/apps/model/allowances";
 import {
   type Allowance,
   allowanceLines,
@@ -12,7 +12,7 @@ import {
 } from "../../../config/model/storage/allowances";
 import type { Settings } from "../../../config/sections/settings";
 import { validate } from "../../../platform/settings/validate";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import { exampleInput } from "../../support/examples";
 
 const storageClass = "hcloud-volumes";

@@ -1,6 +1,6 @@
-import { spreadCron } from "../../../config/model/backups/schedule";
+import { spreadCron } from "../../../platform/backups/model/schedule";
 import { backupSchedules, backupSchema } from "../../../config/sections/backup";
-import { maintenanceCron } from "../../../config/model/backups/server";
+import { maintenanceCron } from "../../../platform/backups/model/server";
 import { bytesPerSecond } from "../../../config/sections/values/uploadLimit";
 
 const minuteOf = (cron: string): number => {

@@ -1,11 +1,11 @@
 import { backupLines } from "../../../cli/deploy/preview/backups";
-import { inventoryOf } from "../../../config/model/backups/inventory";
+import { inventoryOf } from "../../../platform/backups/model/inventory";
 import { bucketPaths } from "../../../config/sections/backup";
 import { placeholderProblems } from "../../../config/checks/input/placeholders";
 import { requiredSecrets } from "../../../config/model/cluster/neededSecrets";
 import type { Settings } from "../../../config/sections/settings";
 import { validate } from "../../../platform/settings/validate";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import { packViolations } from "../../features/packViolations";
 import { certificateAuthority } from "../../support/controlPlanes";
 import { exampleInput } from "../../support/examples";

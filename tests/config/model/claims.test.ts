@@ -1,4 +1,4 @@
-import { datastoreOfClass } from "../../../config/model/cluster/claims";
+import { datastoreOfClass } from "../../../platform/settings/claims";
 import { settingsWith } from "../../support/plannedFeatures";
 
 describe("the datastore of a StorageClass", () => {

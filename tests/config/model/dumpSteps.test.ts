@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { dumpCommands } from "../../../config/model/backups/dumpSteps";
+import { dumpCommands } from "../../../platform/backups/model/dumpSteps";
 
 /* The printed commands in a shell, with a function in the place of `hybrid`. */
 

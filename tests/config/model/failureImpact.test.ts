@@ -3,7 +3,7 @@ import {
   type Failure,
   failureImpact,
   failureImpactSummary,
-} from "../../../config/model/cluster/failureImpact";
+} from "../../../platform/settings/failureImpact";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import { homeNode, prodNodes, vpsNode } from "../../support/settings";
 

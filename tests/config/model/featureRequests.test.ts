@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { bucket, type BucketSettings } from "../../../config/sections/bucket";
-import type { Feature, FeatureRequest } from "../../../config/model/features/feature";
+import type { Feature, FeatureRequest } from "../../../platform/plans/feature";
 import { requiredSecrets } from "../../../config/model/cluster/neededSecrets";
 import { featureWith, settingsWith } from "../../support/plannedFeatures";
 
@@ -45,7 +45,7 @@ describe("requests between features", () => {
 
   it("fail for a provider that does not exist", () => {
     expect(() => summaries({ door: provider({ stoer: ["database"] }) }, { door: {} })).toThrow(
-      'features/door: expected requests to a feature of features/index.ts, got one to "stoer"',
+      'platform/features/door: expected requests to a feature of platform/features/index.ts, got one to "stoer"',
     );
   });
 

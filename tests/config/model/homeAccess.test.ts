@@ -1,5 +1,5 @@
 import { containers } from "../../../catalog/containers";
-import { homeCertificateNames } from "../../../config/model/network/homeAccess";
+import { homeCertificateNames } from "../../../config/model/network/appAccess";
 import { neededAtHome } from "../../../platform/homeAccess/model";
 import { validate } from "../../../platform/settings/validate";
 import { exampleInput } from "../../support/examples";

@@ -1,7 +1,7 @@
 import { charts, type InstalledChart } from "../../../catalog";
 import { size, vpsWorkload } from "../../../catalog/chart";
-import { nodeDocuments } from "../../../components/talos/machineDocuments";
-import type { Plan, PlannedPods } from "../../../config/model/features/plan";
+import { nodeDocuments } from "../../../components/talosNode/machineConfig/machineDocuments";
+import type { Plan, PlannedPods } from "../../../config/model/plans/plan";
 import { listenerHostnames } from "../../../config/model/network/gatewayListeners";
 import { memoryOnOneVps } from "../../../config/model/cluster/memory";
 import { clusterMtu } from "../../../config/model/network/mtuChain";

@@ -8,7 +8,7 @@ import {
   overheadMiB,
 } from "../../../config/model/cluster/modelMemory";
 import { loadSettings } from "../../support/loadSettings";
-import { root } from "../../../config/base/root";
+import { root } from "../../../base/root";
 
 const model = fc.record({
   name: fc.constantFrom("a:1", "b:1", "c:1"),

@@ -1,9 +1,9 @@
 import { ConfigError } from "../../../config/problems/configError";
-import { hideEncrypted } from "../../../config/file/encryptedSettings";
+import { hideEncrypted } from "../../../platform/stackFile/encryptedSettings";
 import { noteDecrypted, withoutDecrypted } from "../../../config/problems/decrypted";
 import { withReferences } from "../../../config/problems/references";
 import { formatValue } from "../../../config/problems/problem";
-import { parseStackFile } from "../../../config/file/stackText";
+import { parseStackFile } from "../../../platform/stackFile/stackText";
 import { validate } from "../../../platform/settings/validate";
 import { withoutSecrets } from "../../../policies/engine/secretValues";
 import { exampleInput } from "../../support/examples";

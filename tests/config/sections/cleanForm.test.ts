@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { cleanForm } from "../../../config/sections/values/cleanForm";
-import { editorSchemas } from "../../../config/sections/editorSchema";
-import { settingsSchema } from "../../../config/sections/stackSchema";
+import { editorSchemas } from "../../../platform/stackFile/editorSchema";
+import { settingsSchema } from "../../../platform/settings/schema";
 import { schemaProblems } from "../../../config/checks/input/schemaProblems";
 import { leafPaths } from "../../../config/file/configKeys";
 import { platformWith, validate } from "../../../platform/settings/validate";

@@ -1,6 +1,6 @@
-import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
+import { type JsonObject, objectsAt, textAt } from "../../../base/json";
 import { neededCoreSecrets } from "../../../config/model/cluster/neededSecrets";
-import { smtpOf } from "../../../config/sections/smtp";
+import { smtpOf } from "../../../platform/mail/section";
 import { validate } from "../../../platform/settings/validate";
 import { packViolations } from "../../features/packViolations";
 import { exampleInput } from "../../support/examples";

@@ -1,8 +1,8 @@
 import fc from "../../support/properties";
 import { cleanForm } from "../../../config/sections/values/cleanForm";
-import { nearest } from "../../../config/base/nearest";
+import { nearest } from "../../../base/nearest";
 import { validParts } from "../../../config/sections/values/validParts";
-import { settingsSchema } from "../../../config/sections/stackSchema";
+import { settingsSchema } from "../../../platform/settings/schema";
 import { validate } from "../../../platform/settings/validate";
 import { settings, settingsInput } from "../../support/settings";
 

@@ -1,5 +1,5 @@
-import { type Json, objectAt, objectsAt, textAt } from "../../../config/base/json";
-import { dnsBackupPattern } from "../../../components/dns/names";
+import { type Json, objectAt, objectsAt, textAt } from "../../../base/json";
+import { dnsBackupPattern } from "../../../components/galeraDns/names";
 import { earlierExpiringJob } from "../../../migrations/backups/expiringJobs";
 import { recordedText } from "../../support/recordedState";
 

@@ -1,21 +1,21 @@
 import { listSnapshots } from "../../../cli/backups/volumes/snapshots";
 import { readableId } from "../../../cli/backups/volumes/volumes";
 import { Application } from "../../../cli/stack/cluster/application";
-import { listScript } from "../../../components/apps/backupScripts";
-import { maintenanceJob } from "../../../components/backup/pods";
-import { besideServer } from "../../../components/backup/scripts";
-import { ApiError } from "../../../components/kubernetes/connection";
-import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/base/json";
+import { listScript } from "../../../platform/apps/components/backupScripts";
+import { maintenanceJob } from "../../../platform/backups/components/pods";
+import { besideServer } from "../../../platform/backups/components/scripts";
+import { ApiError } from "../../../components/shared/kubernetes/connection";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../../base/json";
 import {
   fetchOldScript,
   oldPasswordIn,
   withOldSnapshots,
-} from "../../../migrations/backups/oldRepositories";
+} from "../../../migrations/platform/oldRepositories";
 import { BackupCluster, bucket, scriptOf, wiki } from "../../cli/backups/cluster";
 import { closeFakes } from "../../support/fakeCluster";
 import { recordedText } from "../../support/recordedState";
 
-/* `drills/tests/recordedRepositories.test.ts` and the drill `volumes` open the recorded repository with restic. */
+/* `tests/drills/tests/recordedRepositories.test.ts` and the drill `volumes` open the recorded repository with restic. */
 
 afterEach(closeFakes);
 

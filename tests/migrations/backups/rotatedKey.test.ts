@@ -1,7 +1,7 @@
-import { repositoryKey } from "../../../components/backup/key";
-import { backupKeyProblems } from "../../../components/backup/keyRotation";
-import { type Json, objectsAt, textAt } from "../../../config/base/json";
-import { deriveKey } from "../../../config/base/secrets/derive";
+import { repositoryKey } from "../../../platform/backups/components/key";
+import { backupKeyProblems } from "../../../platform/backups/components/keyRotation";
+import { type Json, objectsAt, textAt } from "../../../base/json";
+import { deriveKey } from "../../../base/secrets/derive";
 import { isSeed } from "../../../config/deployed/state/seed";
 import type { Settings } from "../../../config/sections/settings";
 import { recordedText } from "../../support/recordedState";

@@ -5,7 +5,7 @@ import { readArchive } from "../../../cli/backups/state/archive";
 import { positionOf } from "../../../cli/backups/state/descent";
 import { decrypt } from "../../../cli/backups/state/encryption";
 import { readObjectPath } from "../../../cli/backups/state/objectName";
-import { parseState } from "../../../config/base/pulumi/state";
+import { parseState } from "../../../base/pulumi/state";
 import {
   keepsGeneration,
   succeedsWithoutDescent,

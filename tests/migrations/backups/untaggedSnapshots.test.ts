@@ -1,5 +1,5 @@
-import { expiredSnapshots } from "../../../components/backup/retention";
-import { outputOf } from "../../../config/base/processes";
+import { expiredSnapshots } from "../../../platform/backups/components/retention";
+import { outputOf } from "../../../base/processes";
 import { isOfUntaggedRun } from "../../../migrations/backups/untaggedSnapshots";
 
 function snapshot(id: string, day: string, tags?: readonly string[]) {

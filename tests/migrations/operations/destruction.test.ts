@@ -1,6 +1,6 @@
 import { locateDisks } from "../../../cli/commands/destroy/locateDisks";
 import { destructionIn } from "../../../cli/stack/state/destruction";
-import { parseState } from "../../../config/base/pulumi/state";
+import { parseState } from "../../../base/pulumi/state";
 import { stackWith } from "../../cli/backups/cluster";
 
 const settings = stackWith({});

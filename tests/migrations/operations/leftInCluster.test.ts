@@ -1,6 +1,6 @@
 import { Workloads } from "../../../cli/backups/data/workloads";
 import { Application } from "../../../cli/stack/cluster/application";
-import { copyMarkOf } from "../../../config/deployed/apps/copyMark";
+import { copyMarkOf } from "../../../platform/apps/deployed/copyMark";
 import { purposeOfDetaching } from "../../../migrations/operations/detachingCordon";
 import { targetsOfUnmarkedJob } from "../../../migrations/operations/unmarkedRestore";
 import { BackupCluster, bucket, wiki } from "../../cli/backups/cluster";

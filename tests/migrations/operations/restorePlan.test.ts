@@ -8,9 +8,9 @@ import { readJournal } from "../../../cli/backups/loss/journal";
 import { RestoreRecord } from "../../../cli/backups/loss/record";
 import { NamespaceRestore } from "../../../cli/commands/restore/data/namespace";
 import { extended } from "../../../cli/stack/context";
-import { listScript } from "../../../components/apps/backupScripts";
-import { objectsAt, textAt } from "../../../config/base/json";
-import { journalName, recordPath } from "../../../config/base/pulumi/restoreRun";
+import { listScript } from "../../../platform/apps/components/backupScripts";
+import { objectsAt, textAt } from "../../../base/json";
+import { journalName, recordPath } from "../../../config/run/restoreRun";
 import {
   bucketsOfTenant,
   PartBackups,

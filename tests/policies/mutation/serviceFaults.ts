@@ -146,7 +146,7 @@ export const serviceFaults: Readonly<Record<string, Mutation>> = {
   "secrets-come-from-components": added({
     type: "kubernetes:core/v1:Secret",
     name: "more",
-    // components/stack/custom.ts contains this text.
+    // platform/stages/custom.ts contains this text.
     inputs: { metadata: { name: "more" }, stringData: { password: "hetzner" } },
   }),
   "credentials-are-not-literals": all(

@@ -1,4 +1,4 @@
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { gpuPodsRunOnGpuNodes } from "../../../policies/rules/placement/gpuPodsRunOnGpuNodes";
 import { hostAccessIsAllowlisted } from "../../../policies/rules/pods/hostAccessIsAllowlisted";
 import { privilegedNamespacesAreAllowlisted } from "../../../policies/rules/pods/privilegedNamespacesAreAllowlisted";

@@ -1,4 +1,4 @@
-import { noteUnpinned } from "../../../catalog/chartVersion";
+import { noteUnpinned } from "../../../base/render/chartVersion";
 import { chartsAreKnown } from "../../../policies/rules/pods/chartsAreKnown";
 import { chartsArePinned } from "../../../policies/rules/pods/chartsArePinned";
 import { unknown } from "../../support/violationsOf";

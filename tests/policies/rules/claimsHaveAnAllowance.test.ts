@@ -1,4 +1,4 @@
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { allowanceQuota } from "../../../config/model/storage/allowanceQuota";
 import { type Allowance, type Room, subjectOfKey } from "../../../config/model/storage/allowances";
 import { setCurrentStack } from "../../../policies/engine/currentStack";

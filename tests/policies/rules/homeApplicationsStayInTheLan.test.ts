@@ -1,4 +1,4 @@
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { homeApplicationsStayInTheLan } from "../../../policies/rules/network/homeApplicationsStayInTheLan";
 import { type Subject, unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";

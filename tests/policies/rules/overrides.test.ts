@@ -1,8 +1,8 @@
 import { stringify } from "yaml";
 import type { ChartValues } from "../../../catalog/values";
-import { ciliumValues } from "../../../components/platform/ciliumValues";
-import { localPathVolumes } from "../../../components/talos/volumes";
-import { mergeValues } from "../../../config/base/values";
+import { ciliumValues } from "../../../components/hybridCluster/services/ciliumValues";
+import { localPathVolumes } from "../../../components/talosNode/machineConfig/volumes";
+import { mergeValues } from "../../../base/values";
 import { clusterMtu } from "../../../config/model/network/mtuChain";
 import { overridesKeepTheClusterWorking } from "../../../policies/rules/network/overridesKeepTheClusterWorking";
 import { settings } from "../../support/settings";

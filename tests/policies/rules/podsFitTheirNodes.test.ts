@@ -1,6 +1,6 @@
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
-import type { StateResource } from "../../../config/base/pulumi/state";
+import type { StateResource } from "../../../base/pulumi/state";
 import { currentStack, setCurrentStack } from "../../../policies/engine/currentStack";
 import { podsCanBeScheduled } from "../../../policies/rules/placement/podsCanBeScheduled";
 import { podsFitTheirNodes } from "../../../policies/rules/placement/podsFitTheirNodes";

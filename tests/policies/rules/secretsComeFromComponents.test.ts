@@ -4,7 +4,7 @@ import { describeRule } from "../ruleTable";
 import { manifest } from "../subjects";
 
 /** A project of an owner, with values in its sources. */
-jest.mock("../../../config/base/root", () => {
+jest.mock("../../../base/root", () => {
   const { mkdirSync, mkdtempSync, rmSync, writeFileSync } =
     jest.requireActual<typeof import("node:fs")>("node:fs");
   const { tmpdir } = jest.requireActual<typeof import("node:os")>("node:os");

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import ts from "typescript";
-import { root } from "../../../config/base/root";
+import { root } from "../../../base/root";
 import { type Script, scriptsOfCommand } from "./renderedScripts";
 
 /*

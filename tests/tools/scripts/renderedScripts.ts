@@ -5,7 +5,7 @@ import {
   type JsonObject,
   objectsAt,
   textAt,
-} from "../../../config/base/json";
+} from "../../../base/json";
 import { expandVariables } from "../../support/expansion";
 import { textsIn } from "../../support/workloads";
 

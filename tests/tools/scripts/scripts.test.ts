@@ -2,9 +2,9 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { hybridStack } from "../../../api";
-import type { Json } from "../../../config/base/json";
+import type { Json } from "../../../base/json";
 import { scripts as completions } from "../../../cli/commands/completion/scripts";
-import { root } from "../../../config/base/root";
+import { root } from "../../../base/root";
 import { renderStack } from "../../support/renderStack";
 import { scriptsOfSource } from "./commandScripts";
 import { findingsIn, findingsInFiles, type ScriptFile } from "./lint";
@@ -40,7 +40,7 @@ const scriptFiles = [...files.filter((file) => /\.(sh|py)$/.test(file)), "hybrid
 it("the files of shell and Python have no findings", () => {
   const whole = scriptFiles.filter(({ file }) => !isProduct(file));
   expect(whole.map(({ file }) => file)).toEqual(
-    expect.arrayContaining(["tools/scripts/check.sh", "features/login/tests/evaluate.py"]),
+    expect.arrayContaining(["tools/scripts/check.sh", "platform/features/login/tests/evaluate.py"]),
   );
   expect(findingsInFiles(whole)).toEqual([]);
 });
@@ -67,7 +67,7 @@ describe("the scripts of pods and commands", () => {
     );
     scripts.push(...sources.flatMap(scriptsOfSource));
     // A hook creates its Job.
-    scripts.push(scriptFileOf("components/dns/synchronize.py"));
+    scripts.push(scriptFileOf("components/galeraDns/synchronize.py"));
     scripts.push({ origin: "completion", dialect: "bash", text: completions.get("bash") ?? "" });
   });
 

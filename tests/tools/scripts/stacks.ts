@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { features } from "../../../features";
+import { features } from "../../../platform/features";
 import {
   completeNames,
   completeText,

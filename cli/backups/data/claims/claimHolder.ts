@@ -1,14 +1,18 @@
-import { verifyScript } from "../../../../components/apps/backupScripts";
-import { type ClaimAccess, claimPod, nobody } from "../../../../components/backup/claims/pods";
+import { verifyScript } from "../../../../platform/apps/components/backupScripts";
+import {
+  type ClaimAccess,
+  claimPod,
+  nobody,
+} from "../../../../platform/backups/components/claims/pods";
 import {
   claimBackupScript,
   claimPath,
   listGroupsScript,
-} from "../../../../components/backup/claims/podScripts";
-import { FixableError } from "../../../../config/base/fixableError";
-import { savedDirectoryMark } from "../../../../config/model/cluster/claimBackups";
-import { type JsonObject, mergeJson, objectAt } from "../../../../config/base/json";
-import type { PersistentVolumeClaim, Pod } from "../../../../config/base/kubernetes/kinds/builtIn";
+} from "../../../../platform/backups/components/claims/podScripts";
+import { FixableError } from "../../../../base/fixableError";
+import { savedDirectoryMark } from "../../../../platform/backups/model/claimBackups";
+import { type JsonObject, mergeJson, objectAt } from "../../../../base/json";
+import type { PersistentVolumeClaim, Pod } from "../../../../base/kubernetes/kinds/builtIn";
 import { sharedStorageClass } from "../../../../config/sections/sharedStorage";
 import { runStep } from "../../../stack/cluster/job";
 import type { JobStep } from "../../../stack/cluster/jobStep";
@@ -16,7 +20,7 @@ import {
   eitherSkips,
   skipAnnotation,
   skipPatternsIn,
-} from "../../../../config/model/storage/skipPatterns";
+} from "../../../../platform/backups/model/skipPatterns";
 import { volumeClassOf } from "../../../../config/model/storage/volumeClasses";
 import {
   annotationOf,

@@ -1,12 +1,12 @@
-import { claimPod, databasePod } from "../../../../components/backup/claims/pods";
+import { claimPod, databasePod } from "../../../../platform/backups/components/claims/pods";
 import {
   databaseBackupScript,
   databaseRestoreScript,
   databaseVerifyScript,
   dumpPath,
-} from "../../../../components/backup/claims/podScripts";
-import { FixableError } from "../../../../config/base/fixableError";
-import { databaseLabel } from "../../../../config/model/cluster/claimBackups";
+} from "../../../../platform/backups/components/claims/podScripts";
+import { FixableError } from "../../../../base/fixableError";
+import { databaseLabel } from "../../../../platform/backups/model/claimBackups";
 import { runStep } from "../../../stack/cluster/job";
 import type { JobOptions } from "../../../stack/cluster/jobStep";
 import { isActive } from "../../../stack/cluster/objects";

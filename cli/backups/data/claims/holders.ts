@@ -1,7 +1,7 @@
-import { searchSettings } from "../../../../components/backup/claims/search";
+import { searchSettings } from "../../../../platform/backups/components/claims/search";
 import { exportsOf } from "../../../../config/model/storage/shares";
-import { savedDirectoriesOf } from "../../../../config/model/backups/shareBackups";
-import { reportsOf, reportsPath } from "../../../../config/model/backups/reports";
+import { savedDirectoriesOf } from "../../../../platform/backups/model/shareBackups";
+import { reportsOf, reportsPath } from "../../../../platform/backups/model/reports";
 import { sharedStorageClass } from "../../../../config/sections/sharedStorage";
 import { savedClaimName } from "../../../../config/model/storage/sharedVolume";
 import { once } from "../../../base/once";

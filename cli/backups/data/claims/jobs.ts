@@ -1,14 +1,10 @@
-import { nightlyCommand } from "../../../../components/backup/claims/nightlyScript";
-import { claimClientName } from "../../../../components/backup/claims/pods";
-import { FixableError } from "../../../../config/base/fixableError";
+import { nightlyCommand } from "../../../../platform/backups/components/claims/nightlyScript";
+import { claimClientName } from "../../../../platform/backups/components/claims/pods";
+import { FixableError } from "../../../../base/fixableError";
 import { backupNamespace, claimsJobName } from "../../../../config/model/backups/volumeServers";
-import { type Json, type JsonObject, mergeJson, objectAt } from "../../../../config/base/json";
-import type {
-  CronJob,
-  Namespace,
-  PodTemplate,
-} from "../../../../config/base/kubernetes/kinds/builtIn";
-import { tenantBackupClass, tenantLabel } from "../../../../config/base/kubernetes/tenantLabel";
+import { type Json, type JsonObject, mergeJson, objectAt } from "../../../../base/json";
+import type { CronJob, Namespace, PodTemplate } from "../../../../base/kubernetes/kinds/builtIn";
+import { tenantBackupClass, tenantLabel } from "../../../../config/names/tenantLabel";
 import { Application } from "../../../stack/cluster/application";
 import { runStep } from "../../../stack/cluster/job";
 import { labelOf, nameOf } from "../../../stack/cluster/objects";

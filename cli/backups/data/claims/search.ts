@@ -3,16 +3,13 @@ import {
   provisionerAnnotation,
   provisionerSites,
   type SearchSettings,
-} from "../../../../components/backup/claims/search";
-import { uniqueBy } from "../../../../config/base/uniqueBy";
-import { ownValue } from "../../../../config/base/values";
-import { backupMark, databaseLabel } from "../../../../config/model/cluster/claimBackups";
-import type { Report } from "../../../../config/model/backups/reports";
-import type {
-  Namespace,
-  PersistentVolumeClaim,
-} from "../../../../config/base/kubernetes/kinds/builtIn";
-import type { KubernetesObject } from "../../../../config/base/kubernetes/kinds/live";
+} from "../../../../platform/backups/components/claims/search";
+import { uniqueBy } from "../../../../base/uniqueBy";
+import { ownValue } from "../../../../base/values";
+import { backupMark, databaseLabel } from "../../../../platform/backups/model/claimBackups";
+import type { Report } from "../../../../platform/backups/model/reports";
+import type { Namespace, PersistentVolumeClaim } from "../../../../base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../../base/kubernetes/kinds/live";
 import type { Site } from "../../../../config/sections/settings";
 import { sharedStorageClass } from "../../../../config/sections/sharedStorage";
 import {

@@ -1,5 +1,5 @@
-import { FixableError } from "../../../../config/base/fixableError";
-import { shellWord } from "../../../../config/base/shell";
+import { FixableError } from "../../../../base/fixableError";
+import { shellWord } from "../../../../base/shell";
 import type { Backup, Holder, Log } from "../../../backups/data/holder";
 import {
   type BackupChoice,

@@ -1,4 +1,4 @@
-import { messageOf } from "../../../../config/base/messageOf";
+import { messageOf } from "../../../../base/messageOf";
 import type { BegunRestore } from "../../../backups/data/begunRestore";
 import type { Log, PreparedRestore } from "../../../backups/data/holder";
 import { shortId, titleOf } from "../../../backups/data/text";

@@ -1,5 +1,5 @@
-import { FixableError } from "../../../../config/base/fixableError";
-import type { CronJob } from "../../../../config/base/kubernetes/kinds/builtIn";
+import { FixableError } from "../../../../base/fixableError";
+import type { CronJob } from "../../../../base/kubernetes/kinds/builtIn";
 import { backupTable } from "../../../backups/data/text";
 import { unfinishedJobOf } from "../../../backups/data/unfinishedJob";
 import { repairRepository } from "../../../backups/server/repair";

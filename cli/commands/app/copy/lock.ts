@@ -1,12 +1,12 @@
 import { randomBytes } from "node:crypto";
-import { ApiError } from "../../../../components/kubernetes/connection";
-import { FixableError } from "../../../../config/base/fixableError";
+import { ApiError } from "../../../../components/shared/kubernetes/connection";
+import { FixableError } from "../../../../base/fixableError";
 import {
   copyAnnotation,
   type CopyMark,
   copyPodName,
   unfinishedJobError,
-} from "../../../../config/deployed/apps/copyMark";
+} from "../../../../platform/apps/deployed/copyMark";
 import { unmarkedCopyPod } from "../../../../migrations/operations/unmarkedCopy";
 import { markedWorkload } from "../../../backups/data/unfinishedJob";
 import { Workloads } from "../../../backups/data/workloads";

@@ -1,4 +1,4 @@
-import { marksDirectory } from "../../../../catalog/apps/foreignFiles";
+import { marksDirectory } from "../../../../platform/readyMade/foreignFiles";
 
 /* The steps of a copy, for BusyBox. They run in the root of the volume. `$1` is the target: `.`, or a directory below it.
    In a share, `$SHARE` is `-<application>`. */

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import path from "node:path";
-import { shellWord } from "../../../../config/base/shell";
+import { shellWord } from "../../../../base/shell";
 import { formatValue } from "../../../../config/problems/problem";
 import { UsageError } from "../../../base/command/exitCodes";
 import type { PipedProgram } from "./streams";

@@ -1,6 +1,6 @@
 import { PassThrough, type Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { FixableError } from "../../../../config/base/fixableError";
+import { FixableError } from "../../../../base/fixableError";
 import { printableLines } from "../../../base/terminal/printable";
 import type { Progress } from "../../../base/terminal/progress";
 import type { StackContext } from "../../../stack/context";

@@ -1,5 +1,5 @@
-import { messageOf } from "../../../../config/base/messageOf";
-import { shellWord } from "../../../../config/base/shell";
+import { messageOf } from "../../../../base/messageOf";
+import { shellWord } from "../../../../base/shell";
 import type { StackContext } from "../../../stack/context";
 
 export interface UndoOptions {

@@ -1,7 +1,7 @@
-import { FixableError } from "../../../../config/base/fixableError";
-import { featureFile } from "../../../../config/model/features/featureFile";
-import { messageOf } from "../../../../config/base/messageOf";
-import { features } from "../../../../features";
+import { FixableError } from "../../../../base/fixableError";
+import { featureFile } from "../../../../platform/plans/featureFile";
+import { messageOf } from "../../../../base/messageOf";
+import { features } from "../../../../platform/features";
 import { leftoverBackups } from "../../../backups/leftovers/backups";
 import type { Leftover, LeftoverSearch, PurgeContext } from "../../../backups/leftovers/leftover";
 import { leftoverVolumes } from "../../../backups/leftovers/volumes";

@@ -1,5 +1,5 @@
-import { isStopped } from "../../../../config/model/apps/stopped";
-import { entryOf } from "../../../../config/model/apps/readyMadeSettings";
+import { isStopped } from "../../../../platform/apps/model/stopped";
+import { entryOf } from "../../../../platform/apps/model/readyMadeSettings";
 import type { FoundVersions } from "../../../deploy/versions/findVersions";
 import { shownVersion } from "../../../deploy/versions/pins";
 

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { FixableError } from "../../../../config/base/fixableError";
-import { imagesIn } from "../../../../config/deployed/apps/images";
-import { imageVersion } from "../../../../config/model/images/version";
-import { readStackFile } from "../../../../config/file/stackFile";
-import { valueAt } from "../../../../config/base/values";
+import { FixableError } from "../../../../base/fixableError";
+import { imagesIn } from "../../../../platform/apps/deployed/images";
+import { imageVersion } from "../../../../platform/apps/images/version";
+import { readStackFile } from "../../../../platform/stackFile/stackFile";
+import { valueAt } from "../../../../base/values";
 import { exitCodes, UsageError } from "../../../base/command/exitCodes";
 import { rewriteFile } from "../../../base/files/newFile";
 import { titledTable } from "../../../base/terminal/table";

@@ -1,6 +1,6 @@
-import { FixableError } from "../../../../config/base/fixableError";
-import type { CronJob } from "../../../../config/base/kubernetes/kinds/builtIn";
-import { messageOf } from "../../../../config/base/messageOf";
+import { FixableError } from "../../../../base/fixableError";
+import type { CronJob } from "../../../../base/kubernetes/kinds/builtIn";
+import { messageOf } from "../../../../base/messageOf";
 import type { Backup, Holder, Log } from "../../../backups/data/holder";
 import { timeText } from "../../../backups/data/text";
 import type { StackContext } from "../../../stack/context";

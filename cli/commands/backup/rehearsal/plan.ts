@@ -1,5 +1,5 @@
-import { FixableError } from "../../../../config/base/fixableError";
-import { inventoryOf } from "../../../../config/model/backups/inventory";
+import { FixableError } from "../../../../base/fixableError";
+import { inventoryOf } from "../../../../platform/backups/model/inventory";
 import type { Backup, Holder } from "../../../backups/data/holder";
 import { timeText } from "../../../backups/data/text";
 import type { BucketContext } from "../../../backups/loss/loss";

@@ -1,4 +1,4 @@
-import { messageOf } from "../../../../config/base/messageOf";
+import { messageOf } from "../../../../base/messageOf";
 import { failedOf, ownersOf } from "../../../backups/data/each";
 import { notDeployed } from "../../../backups/data/gaps";
 import type { Holder } from "../../../backups/data/holder";

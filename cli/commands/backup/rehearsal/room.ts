@@ -1,6 +1,6 @@
-import { isReady } from "../../../../components/kubernetes/readiness";
-import { FixableError } from "../../../../config/base/fixableError";
-import type { Node, StorageClass } from "../../../../config/base/kubernetes/kinds/builtIn";
+import { isReady } from "../../../../components/shared/kubernetes/readiness";
+import { FixableError } from "../../../../base/fixableError";
+import type { Node, StorageClass } from "../../../../base/kubernetes/kinds/builtIn";
 import { proxmoxHosts } from "../../../../config/model/nodes/proxmoxHosts";
 import { topologyOf } from "../../../../config/model/nodes/topology";
 import { siteOfClass } from "../../../../config/model/storage/volumeClasses";

@@ -1,6 +1,6 @@
-import { FixableError } from "../../../../config/base/fixableError";
-import { messageOf } from "../../../../config/base/messageOf";
-import { parseState } from "../../../../config/base/pulumi/state";
+import { FixableError } from "../../../../base/fixableError";
+import { messageOf } from "../../../../base/messageOf";
+import { parseState } from "../../../../base/pulumi/state";
 import type { Holder } from "../../../backups/data/holder";
 import { collectSheet } from "../../../backups/sheet/collect";
 import { storedSheet } from "../../../backups/sheet/sheet";

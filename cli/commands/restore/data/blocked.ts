@@ -1,6 +1,6 @@
-import { valueAt } from "../../../../config/base/values";
-import { resourceType } from "../../../../config/base/pulumi/resourceTypes";
-import { databaseLabel } from "../../../../config/model/cluster/claimBackups";
+import { valueAt } from "../../../../base/values";
+import { resourceType } from "../../../../base/pulumi/resourceTypes";
+import { databaseLabel } from "../../../../platform/backups/model/claimBackups";
 import { coreNamespaces } from "../../../../config/model/cluster/installedParts";
 import type { Settings } from "../../../../config/sections/settings";
 import { known } from "../../../../policies/engine/unknown";

@@ -1,5 +1,5 @@
-import { storagePaths } from "../../../../config/model/backups/objects";
-import type { PersistentVolumeClaim } from "../../../../config/base/kubernetes/kinds/builtIn";
+import { storagePaths } from "../../../../platform/backups/model/objects";
+import type { PersistentVolumeClaim } from "../../../../base/kubernetes/kinds/builtIn";
 import { claimOfVolume, type DataContext } from "../../../backups/loss/loss";
 import {
   claimsStep,

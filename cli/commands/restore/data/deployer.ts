@@ -1,6 +1,6 @@
-import { type Json, objectAt, textAt, valueAt } from "../../../../config/base/json";
-import type { KubernetesObject } from "../../../../config/base/kubernetes/kinds/live";
-import { resourceType } from "../../../../config/base/pulumi/resourceTypes";
+import { type Json, objectAt, textAt, valueAt } from "../../../../base/json";
+import type { KubernetesObject } from "../../../../base/kubernetes/kinds/live";
+import { resourceType } from "../../../../base/pulumi/resourceTypes";
 import type { ProgramObject } from "../../../backups/loss/store";
 import type { Plan, PlannedResource } from "../../../deploy/guard/plan";
 import type { UpContext } from "../../../deploy/up/context";

@@ -1,7 +1,7 @@
-import { FixableError } from "../../../../config/base/fixableError";
+import { FixableError } from "../../../../base/fixableError";
 import { placeOf } from "../../../../config/model/storage/shares";
-import { savedDirectoryMark } from "../../../../config/model/cluster/claimBackups";
-import type { JsonObject } from "../../../../config/base/json";
+import { savedDirectoryMark } from "../../../../platform/backups/model/claimBackups";
+import type { JsonObject } from "../../../../base/json";
 import { sharedStorageClass } from "../../../../config/sections/sharedStorage";
 import { sharedClaimName, sharedVolumeSpec } from "../../../../config/model/storage/sharedVolume";
 import type { DataContext } from "../../../backups/loss/loss";

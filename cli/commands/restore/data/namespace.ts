@@ -1,8 +1,8 @@
-import { searchSettings } from "../../../../components/backup/claims/search";
-import { isReady } from "../../../../components/kubernetes/readiness";
-import { FixableError } from "../../../../config/base/fixableError";
-import type { PostgresCluster } from "../../../../config/base/kubernetes/kinds/cloudNativePg";
-import { messageOf } from "../../../../config/base/messageOf";
+import { searchSettings } from "../../../../platform/backups/components/claims/search";
+import { isReady } from "../../../../components/shared/kubernetes/readiness";
+import { FixableError } from "../../../../base/fixableError";
+import type { PostgresCluster } from "../../../../base/kubernetes/kinds/cloudNativePg";
+import { messageOf } from "../../../../base/messageOf";
 import { lostClaimsAmong, PartBackups } from "../../../../migrations/operations/restorePlan";
 import { claimHolder } from "../../../backups/data/claims/claimHolder";
 import { dumpHolder } from "../../../backups/data/claims/dumpHolder";

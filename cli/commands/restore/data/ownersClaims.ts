@@ -1,4 +1,4 @@
-import { typesOfUrn } from "../../../../config/base/pulumi/urn";
+import { typesOfUrn } from "../../../../base/pulumi/urn";
 import type { DataContext } from "../../../backups/loss/loss";
 import type { ProgramObject } from "../../../backups/loss/store";
 import { liftLimits } from "../../../backups/recovery/room";

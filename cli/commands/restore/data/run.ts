@@ -1,5 +1,5 @@
-import { FixableError } from "../../../../config/base/fixableError";
-import { messageOf } from "../../../../config/base/messageOf";
+import { FixableError } from "../../../../base/fixableError";
+import { messageOf } from "../../../../base/messageOf";
 import { exportsOf } from "../../../../config/model/storage/shares";
 import { forEachHolder, type Task } from "../../../backups/data/each";
 import type { Log } from "../../../backups/data/holder";

@@ -1,6 +1,6 @@
-import { mergeJson, objectAt } from "../../../../config/base/json";
-import type { PersistentVolumeClaim } from "../../../../config/base/kubernetes/kinds/builtIn";
-import { uniqueBy } from "../../../../config/base/uniqueBy";
+import { mergeJson, objectAt } from "../../../../base/json";
+import type { PersistentVolumeClaim } from "../../../../base/kubernetes/kinds/builtIn";
+import { uniqueBy } from "../../../../base/uniqueBy";
 import { claimOfVolume, type Loss } from "../../../backups/loss/loss";
 import type { Manifest } from "../../../backups/loss/manifest";
 import { type LostPart, type Recovery, RestoreRecord } from "../../../backups/loss/record";

@@ -1,4 +1,4 @@
-import { shareCheckLabel } from "../../../../config/model/apps/shareChecks";
+import { shareCheckLabel } from "../../../../platform/apps/model/shareChecks";
 import { exportsOf, placeOf } from "../../../../config/model/storage/shares";
 import { savedClaimName } from "../../../../config/model/storage/sharedVolume";
 import type { DataContext } from "../../../backups/loss/loss";

@@ -1,4 +1,4 @@
-import { typesOfUrn } from "../../../../config/base/pulumi/urn";
+import { typesOfUrn } from "../../../../base/pulumi/urn";
 import { featureType } from "../../../../config/deployed/state/features";
 import type { ProgramObject } from "../../../backups/loss/store";
 

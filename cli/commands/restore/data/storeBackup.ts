@@ -1,4 +1,4 @@
-import { FixableError } from "../../../../config/base/fixableError";
+import { FixableError } from "../../../../base/fixableError";
 import { reachedTimeOf } from "../../../../migrations/operations/restorePlan";
 import type { Backup } from "../../../backups/data/holder";
 import { secondsText, timeText } from "../../../backups/data/text";

@@ -1,14 +1,14 @@
-import { ApiError } from "../../../../components/kubernetes/connection";
-import { tenantObjectsRole } from "../../../../config/model/backups/objects";
-import { type Json, objectAt, objectsAt } from "../../../../config/base/json";
+import { ApiError } from "../../../../components/shared/kubernetes/connection";
+import { tenantObjectsRole } from "../../../../platform/backups/model/objects";
+import { type Json, objectAt, objectsAt } from "../../../../base/json";
 import type {
   ClusterRole,
   PersistentVolume,
   ResourceQuota,
-} from "../../../../config/base/kubernetes/kinds/builtIn";
-import type { KubernetesObject } from "../../../../config/base/kubernetes/kinds/live";
-import { highestWeight } from "../../../../config/base/kubernetes/routeWeight";
-import { managedLabel, reservedPrefix } from "../../../../features/tenants/requests";
+} from "../../../../base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../../base/kubernetes/kinds/live";
+import { highestWeight } from "../../../../config/names/routeWeight";
+import { managedLabel, reservedPrefix } from "../../../../platform/features/tenants/requests";
 import { clusterOf, type DataContext } from "../../../backups/loss/loss";
 import {
   apply,

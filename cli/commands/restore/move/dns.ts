@@ -1,6 +1,6 @@
 import { charts } from "../../../../catalog";
-import { messageOf } from "../../../../config/base/messageOf";
-import { stackNames } from "../../../../config/base/pulumi/stackNames";
+import { messageOf } from "../../../../base/messageOf";
+import { stackNames } from "../../../../base/pulumi/stackNames";
 import { deployedOwnerId } from "../../../../config/deployed/state/dnsOwner";
 import { deploy } from "../../../deploy/up/deploy";
 import { nameOf } from "../../../stack/cluster/objects";

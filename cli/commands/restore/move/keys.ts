@@ -1,6 +1,6 @@
-import type { ExportedState } from "../../../../config/base/pulumi/state";
-import { resourceType } from "../../../../config/base/pulumi/resourceTypes";
-import { joinSealingKeys } from "../../../../config/base/secrets/sealingKeys";
+import type { ExportedState } from "../../../../base/pulumi/state";
+import { resourceType } from "../../../../base/pulumi/resourceTypes";
+import { joinSealingKeys } from "../../../../base/secrets/sealingKeys";
 import type { Settings } from "../../../../config/sections/settings";
 import { without } from "../../../deploy/removal/stateEdits";
 import { referenceOf, type Resource } from "../../../stack/state/resources";

@@ -1,5 +1,5 @@
-import { isReady } from "../../../../components/kubernetes/readiness";
-import type { Lease } from "../../../../config/base/kubernetes/kinds/builtIn";
+import { isReady } from "../../../../components/shared/kubernetes/readiness";
+import type { Lease } from "../../../../base/kubernetes/kinds/builtIn";
 import { majorityOf } from "../../../../config/model/nodes/topology";
 import { ageText } from "../../../base/terminal/amounts";
 import { conditionOf, findNamed, hasCondition, labelOf } from "../../../stack/cluster/objects";

@@ -1,4 +1,4 @@
-import { dnsNamespace, galeraName } from "../../../../components/dns/names";
+import { dnsNamespace, galeraName } from "../../../../components/galeraDns/names";
 import { majorityOf } from "../../../../config/model/nodes/topology";
 import { conditionOf } from "../../../stack/cluster/objects";
 import { lastWarning, type StatusContext, timeOf } from "../context";

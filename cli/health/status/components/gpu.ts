@@ -1,7 +1,7 @@
-import { isReady } from "../../../../components/kubernetes/readiness";
-import type { Node } from "../../../../config/base/kubernetes/kinds/builtIn";
+import { isReady } from "../../../../components/shared/kubernetes/readiness";
+import type { Node } from "../../../../base/kubernetes/kinds/builtIn";
 import { gpuLabelKey } from "../../../../config/model/nodes/labels";
-import { valueAt } from "../../../../config/base/values";
+import { valueAt } from "../../../../base/values";
 import {
   conditionOf,
   createdAt,

@@ -1,5 +1,5 @@
-import { containerStatuses } from "../../../../components/kubernetes/imagePulls";
-import type { ContainerStatus, Pod } from "../../../../config/base/kubernetes/kinds/builtIn";
+import { containerStatuses } from "../../../../components/shared/kubernetes/imagePulls";
+import type { ContainerStatus, Pod } from "../../../../base/kubernetes/kinds/builtIn";
 import {
   claimNamesOf,
   isActive,

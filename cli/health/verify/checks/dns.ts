@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import { acmeDirectoryOf } from "../../../../components/platform/clusterIssuer";
+import { acmeDirectoryOf } from "../../../../components/hybridCluster/services/clusterIssuer";
 import { ok } from "../../checks/check";
 import type { ClusterCheck } from "../check";
 import { failed } from "../diagnosis";

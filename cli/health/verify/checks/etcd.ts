@@ -1,4 +1,4 @@
-import { listEtcdMembers } from "../../../../components/gate/etcdMembers";
+import { listEtcdMembers } from "../../../../components/talosNode/gate/etcdMembers";
 import { type Finding, ok } from "../../checks/check";
 import type { ClusterCheck } from "../check";
 import { failed } from "../diagnosis";

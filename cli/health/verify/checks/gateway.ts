@@ -1,6 +1,6 @@
 import { get } from "node:http";
-import { gatewayName, gatewayNamespace } from "../../../../components/gateway/gateway";
-import type { HttpRoute } from "../../../../config/base/kubernetes/kinds/gatewayApi";
+import { gatewayName, gatewayNamespace } from "../../../../components/shared/gateway/gateway";
+import type { HttpRoute } from "../../../../base/kubernetes/kinds/gatewayApi";
 import { httpListener } from "../../../../config/model/network/gatewayListeners";
 import { topologyOf } from "../../../../config/model/nodes/topology";
 import { type Finding, ok } from "../../checks/check";

@@ -2,16 +2,16 @@ import { lookup } from "node:dns/promises";
 import { connect } from "node:net";
 import { networkInterfaces } from "node:os";
 import { rootCertificates } from "node:tls";
-import { isReady } from "../../../../components/kubernetes/readiness";
-import type { Certificate, Challenge } from "../../../../config/base/kubernetes/kinds/certManager";
+import { isReady } from "../../../../components/shared/kubernetes/readiness";
+import type { Certificate, Challenge } from "../../../../base/kubernetes/kinds/certManager";
 import { privateRoots } from "../../../../config/model/network/trustedRoots";
-import { contains } from "../../../../config/base/cidr";
+import { contains } from "../../../../base/cidr";
 import {
   gatewayName,
   gatewayNamespace,
   terminatesTls,
 } from "../../../../config/model/network/gatewayListeners";
-import { homeNamespace } from "../../../../config/model/network/homeAccess";
+import { homeNamespace } from "../../../../config/model/network/appAccess";
 import { homeAccessOf } from "../../../../platform/homeAccess/model";
 import { topologyOf } from "../../../../config/model/nodes/topology";
 import { printable } from "../../../base/terminal/printable";

@@ -1,7 +1,7 @@
-import type { ClientCredentials } from "../../../../components/certificates/clientCertificate";
-import { listResources } from "../../../../components/gate/machineState";
-import { type JsonObject, textAt } from "../../../../config/base/json";
-import { messageOf } from "../../../../config/base/messageOf";
+import type { ClientCredentials } from "../../../../components/shared/certificates/clientCertificate";
+import { listResources } from "../../../../components/talosNode/gate/machineState";
+import { type JsonObject, textAt } from "../../../../base/json";
+import { messageOf } from "../../../../base/messageOf";
 import { type ClusterCheck, lackingPeers } from "../check";
 import { textsAt } from "../../../base/textsAt";
 import { hasCut, type Look, meshVerdict } from "../meshVerdict";

@@ -1,11 +1,11 @@
 import { rootCertificates } from "node:tls";
-import { receivedBy } from "../../../../config/model/features/requests";
-import { textAt, tryParseJson } from "../../../../config/base/json";
+import { receivedBy } from "../../../../platform/plans/requests";
+import { textAt, tryParseJson } from "../../../../base/json";
 import type { Settings } from "../../../../config/sections/settings";
-import { clientsOf } from "../../../../features/login/clients";
-import { kubectlClient } from "../../../../features/login/kubernetes";
-import { type Login, namespace } from "../../../../features/login/requests";
-import type { LoginSettings } from "../../../../features/login/schema";
+import { clientsOf } from "../../../../platform/features/login/clients";
+import { kubectlClient } from "../../../../platform/features/login/kubernetes";
+import { type Login, namespace } from "../../../../platform/features/login/requests";
+import type { LoginSettings } from "../../../../platform/features/login/schema";
 import { printable } from "../../../base/terminal/printable";
 import { type Finding, ok } from "../../checks/check";
 import type { ClusterCheck, VerifyContext } from "../check";

@@ -1,8 +1,8 @@
-import * as names from "../../../../components/inference/names";
-import { keyDirectories, minKeyLength } from "../../../../components/inference/proxy/keyScript";
-import { directories } from "../../../../components/inference/proxyFiles";
-import { FixableError } from "../../../../config/base/fixableError";
-import { type Json, numberAt, objectsAt, textAt } from "../../../../config/base/json";
+import * as names from "../../../../components/gpuInference/names";
+import { keyDirectories, minKeyLength } from "../../../../components/gpuInference/proxy/keyScript";
+import { directories } from "../../../../components/gpuInference/proxyFiles";
+import { FixableError } from "../../../../base/fixableError";
+import { type Json, numberAt, objectsAt, textAt } from "../../../../base/json";
 import { type Finding, ok } from "../../checks/check";
 import { safeMessage } from "../../pods/podText";
 import { noGpu } from "../../status/models";

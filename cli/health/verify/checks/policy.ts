@@ -1,4 +1,4 @@
-import { isReady } from "../../../../components/kubernetes/readiness";
+import { isReady } from "../../../../components/shared/kubernetes/readiness";
 import { ok } from "../../checks/check";
 import type { ClusterCheck } from "../check";
 import { failed, notChecked, restartCilium } from "../diagnosis";

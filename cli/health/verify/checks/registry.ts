@@ -1,5 +1,5 @@
 import { registryCaches } from "../../../../catalog/registry";
-import { isStopped } from "../../../../config/model/apps/stopped";
+import { isStopped } from "../../../../platform/apps/model/stopped";
 import { registryOf } from "../../../../config/model/nodes/mirrors";
 import { ok } from "../../checks/check";
 import type { ClusterCheck } from "../check";

@@ -1,4 +1,4 @@
-import { isReady } from "../../../../components/kubernetes/readiness";
+import { isReady } from "../../../../components/shared/kubernetes/readiness";
 import {
   externalSecretsApi,
   externalSecretSpec,
@@ -7,9 +7,9 @@ import {
   pushSecretsApi,
   pushSecretSpec,
   secretStoreNames,
-} from "../../../../components/secrets/serviceSecret";
+} from "../../../../components/vault/secrets/serviceSecret";
 import { servicesMountOf } from "../../../../components/vault/external";
-import type { Secret } from "../../../../config/base/kubernetes/kinds/builtIn";
+import type { Secret } from "../../../../base/kubernetes/kinds/builtIn";
 import { conditionOf } from "../../../stack/cluster/objects";
 import { ok } from "../../checks/check";
 import type { ClusterCheck } from "../check";

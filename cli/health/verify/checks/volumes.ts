@@ -1,10 +1,10 @@
 import { charts } from "../../../../catalog";
-import { controlPlaneToleration } from "../../../../components/workloads/placement";
+import { controlPlaneToleration } from "../../../../components/shared/workloads/placement";
 import type {
   PersistentVolumeClaim,
   Pod,
   StorageClass,
-} from "../../../../config/base/kubernetes/kinds/builtIn";
+} from "../../../../base/kubernetes/kinds/builtIn";
 import { hasSite, hasVendor } from "../../../../config/model/nodes/topology";
 import { allowanceManager } from "../../../../config/model/storage/allowanceQuota";
 import {
@@ -14,7 +14,7 @@ import {
   machinesWithVolumes,
 } from "../../../../config/model/storage/volumeClasses";
 import type { Settings } from "../../../../config/sections/settings";
-import { onSite } from "../../../../config/base/kubernetes/siteLabel";
+import { onSite } from "../../../../config/names/siteLabel";
 import { nameOf, phaseOf } from "../../../stack/cluster/objects";
 import {
   disposableCopy,

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { splitWords } from "../../../../config/base/splitWords";
+import { splitWords } from "../../../../base/splitWords";
 import type { ProxmoxCluster } from "../../../proxmox/cluster";
 import { getHost, proxmoxError } from "../../../proxmox/home";
 import type { VmConfig } from "../../../proxmox/objects";

@@ -1,5 +1,5 @@
 import { parse, stringify } from "yaml";
-import { type Json, objectsAt, textAt } from "../../../../config/base/json";
+import { type Json, objectsAt, textAt } from "../../../../base/json";
 import { Authority } from "../../../certificates";
 import type { KubernetesAccess } from "../../../talos/machineApi";
 import type { ResourceModel } from "../../model";

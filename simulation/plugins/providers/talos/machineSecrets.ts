@@ -1,6 +1,6 @@
 import { parse, stringify } from "yaml";
 import { z } from "zod";
-import { valueAt } from "../../../../config/base/json";
+import { valueAt } from "../../../../base/json";
 import type { KeyPair } from "../../../talos/secrets";
 import { generateSecrets, generateTalosconfig } from "../../../talos/talosctl";
 import { text } from "../../inputs";

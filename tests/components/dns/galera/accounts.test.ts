@@ -1,4 +1,4 @@
-import { accounts, accountStatements } from "../../../../components/dns/galera/accounts";
+import { accounts, accountStatements } from "../../../../components/galeraDns/galera/accounts";
 
 const passwords = { "pdns-writer": "one", "pdns-reader": "it's \\ two" };
 

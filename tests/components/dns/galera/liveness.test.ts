@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { livenessCommand } from "../../../../components/dns/galera/liveness";
+import { livenessCommand } from "../../../../components/galeraDns/galera/liveness";
 
 /** Exit code of the probe with a shell script in place of the `mariadb` client. */
 function probeWith(client: string): number | null {

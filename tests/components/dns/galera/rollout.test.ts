@@ -1,10 +1,10 @@
-import { rollOutGalera } from "../../../../components/dns/galera/rollout";
-import type { Call } from "../../../../components/kubernetes/connection";
-import { configHashKey } from "../../../../components/workloads/configHash";
-import type { Json, JsonObject } from "../../../../config/base/json";
+import { rollOutGalera } from "../../../../components/galeraDns/galera/rollout";
+import type { Call } from "../../../../components/shared/kubernetes/connection";
+import { configHashKey } from "../../../../components/shared/workloads/configHash";
+import type { Json, JsonObject } from "../../../../base/json";
 
 jest.mock("node:timers/promises", () => ({ setTimeout: () => Promise.resolve() }));
-jest.mock("../../../../components/run/hooks", () => ({ report: () => undefined }));
+jest.mock("../../../../components/shared/run/hooks", () => ({ report: () => undefined }));
 
 const ready = { conditions: [{ type: "Ready", status: "True" }] };
 const waiting = (reason: string) => ({ waiting: { reason } });

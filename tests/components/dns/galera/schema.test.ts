@@ -1,4 +1,4 @@
-import { schemaStatements, tables } from "../../../../components/dns/galera/schema";
+import { schemaStatements, tables } from "../../../../components/galeraDns/galera/schema";
 
 // The dns drill compares every column with the schema that PowerDNS ships.
 describe("PowerDNS schema", () => {

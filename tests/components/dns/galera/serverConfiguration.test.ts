@@ -1,4 +1,4 @@
-import { serverConfiguration } from "../../../../components/dns/galera/serverConfiguration";
+import { serverConfiguration } from "../../../../components/galeraDns/galera/serverConfiguration";
 
 const settings = { version: "11.8.8", bufferPoolMiB: 256, maxConnections: 200 };
 

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { startCommand } from "../../../../components/dns/galera/start";
+import { startCommand } from "../../../../components/galeraDns/galera/start";
 
 const uuid = "0a1b2c3d-0000-11f1-8000-000000000001";
 const zeroUuid = uuid.replaceAll(/\w/g, "0");

@@ -2,7 +2,7 @@ import {
   powerDnsConfiguration,
   type PowerDnsSettings,
   secretConfiguration,
-} from "../../../../components/dns/powerdns/configuration";
+} from "../../../../components/galeraDns/powerdns/configuration";
 
 const settings: PowerDnsSettings = {
   role: "server",

@@ -1,5 +1,5 @@
 import { validate } from "../../../../platform/settings/validate";
-import { features } from "../../../../features";
+import { features } from "../../../../platform/features";
 import { settingsInput } from "../../../support/settings";
 
 const wiki = { name: "wiki", workloads: "external", site: "home", port: 3000, ports: [2222] };

@@ -1,5 +1,5 @@
-import { appNames } from "../../../../config/checks/applications/names";
-import { apps } from "../../../../config/checks/applications/apps";
+import { appNames } from "../../../../platform/apps/checks/names";
+import { apps } from "../../../../platform/apps/checks/apps";
 
 const job = { name: "job", image: "a:1", site: "home", schedule: "0 3 * * *" } as const;
 

@@ -1,12 +1,12 @@
 import { spawnSync } from "node:child_process";
-import { deploymentSpec, podSpec } from "../../../../components/apps/pod";
-import type { App } from "../../../../config/model/apps/app";
-import { resolveApp } from "../../../../config/model/apps/resolve";
-import type { AppSettings } from "../../../../config/sections/app";
-import { readyMadeLimits } from "../../../../config/checks/applications/readyMadeLimits";
-import { type JsonObject, objectsAt } from "../../../../config/base/json";
-import { dataWarnings } from "../../../../config/deployed/apps/changes";
-import { features } from "../../../../features";
+import { deploymentSpec, podSpec } from "../../../../platform/apps/components/pod";
+import type { App } from "../../../../platform/apps/model/app";
+import { resolveApp } from "../../../../platform/apps/model/resolve";
+import type { AppSettings } from "../../../../platform/apps/section";
+import { readyMadeLimits } from "../../../../platform/apps/checks/readyMadeLimits";
+import { type JsonObject, objectsAt } from "../../../../base/json";
+import { dataWarnings } from "../../../../platform/apps/deployed/changes";
+import { features } from "../../../../platform/features";
 import { problemsWith } from "../../../support/plannedFeatures";
 import { nodes } from "../../../support/readyMade";
 

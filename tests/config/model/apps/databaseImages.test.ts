@@ -1,10 +1,10 @@
-import { deploymentSpec, podSpec } from "../../../../components/apps/pod";
-import { appsIn } from "../../../../config/model/apps/resolved";
-import { inventoryOf } from "../../../../config/model/backups/inventory";
-import { type JsonObject, objectsAt } from "../../../../config/base/json";
-import type { PodSpec } from "../../../../config/base/kubernetes/kinds/builtIn";
-import { lostDatabasesIn } from "../../../../config/deployed/apps/lostDatabases";
-import { filesName } from "../../../../config/model/apps/names";
+import { deploymentSpec, podSpec } from "../../../../platform/apps/components/pod";
+import { appsIn } from "../../../../platform/apps/model/resolved";
+import { inventoryOf } from "../../../../platform/backups/model/inventory";
+import { type JsonObject, objectsAt } from "../../../../base/json";
+import type { PodSpec } from "../../../../base/kubernetes/kinds/builtIn";
+import { lostDatabasesIn } from "../../../../platform/apps/deployed/lostDatabases";
+import { filesName } from "../../../../platform/apps/model/names";
 import { offeredExemption } from "../../../../config/problems/exemption";
 import { isExemptible } from "../../../../config/problems/finding";
 import type { Problem } from "../../../../config/problems/problem";

@@ -13,8 +13,8 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import type { AppSettings } from "../../../../config/sections/app";
-import { withReadyMade } from "../../../../config/model/apps/readyMadeSettings";
+import type { AppSettings } from "../../../../platform/apps/section";
+import { withReadyMade } from "../../../../platform/apps/model/readyMadeSettings";
 
 let root = "";
 beforeEach(() => {

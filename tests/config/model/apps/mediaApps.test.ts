@@ -6,11 +6,11 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { text } from "node:stream/consumers";
-import type { AppSettings } from "../../../../config/sections/app";
-import { helpersOf } from "../../../../config/model/apps/containers";
-import { completeAppIn } from "../../../../config/model/apps/apps";
+import type { AppSettings } from "../../../../platform/apps/section";
+import { helpersOf } from "../../../../platform/apps/model/containers";
+import { completeAppIn } from "../../../../platform/apps/model/apps";
 import { validate } from "../../../../platform/settings/validate";
-import { features } from "../../../../features";
+import { features } from "../../../../platform/features";
 import { settingsInput } from "../../../support/settings";
 
 /* The scripts of the media applications, against servers that answer as their sources do. */

@@ -2,14 +2,14 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { registry } from "../../../../catalog/registry";
 import { readyMadePage, withReadyMadeTable } from "../../../../cli/schema/readyMadeTable";
-import { stackSchemaOf } from "../../../../config/sections/stackSchema";
-import { completeAppIn } from "../../../../config/model/apps/apps";
-import { storedSecretKeys } from "../../../../config/model/apps/storedSecrets";
-import { loginModeOf } from "../../../../config/model/apps/readyMadeSettings";
-import { root } from "../../../../config/base/root";
+import { stackSchemaOf } from "../../../../platform/settings/schema";
+import { completeAppIn } from "../../../../platform/apps/model/apps";
+import { storedSecretKeys } from "../../../../platform/apps/model/storedSecrets";
+import { loginModeOf } from "../../../../platform/apps/model/readyMadeSettings";
+import { root } from "../../../../base/root";
 import { validate } from "../../../../platform/settings/validate";
-import { valueAt } from "../../../../config/base/values";
-import { features } from "../../../../features";
+import { valueAt } from "../../../../base/values";
+import { features } from "../../../../platform/features";
 import { packViolations } from "../../../features/packViolations";
 import { exampleInput } from "../../../support/examples";
 import { recordStack } from "../../../support/featureExamples";
@@ -27,7 +27,7 @@ import {
 } from "../../../support/readyMade";
 import { settingsInput } from "../../../support/settings";
 
-/* What holds for every file of `catalog/apps/`. */
+/* What holds for every file of `platform/readyMade/`. */
 
 const pathsOf = (sections: object): readonly string[] =>
   validate(settingsInput({ nodes, sharedStorage, ...sections }), features).problems.map(

@@ -1,5 +1,5 @@
-import { type App, completeAppIn } from "../../../../config/model/apps/apps";
-import { features } from "../../../../features";
+import { type App, completeAppIn } from "../../../../platform/apps/model/apps";
+import { features } from "../../../../platform/features";
 import { settingsWith } from "../../../support/plannedFeatures";
 import { entries, nodes, safe, sharedStorage } from "../../../support/readyMade";
 

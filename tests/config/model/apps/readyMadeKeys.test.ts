@@ -1,12 +1,12 @@
-import { readyMadeEntries } from "../../../../catalog/apps/entries";
-import type { ReadyMade } from "../../../../catalog/apps/entry";
-import { podSpec } from "../../../../components/apps/pod";
-import { appKeysOf } from "../../../../config/model/apps/featureKeys";
-import { appsIn } from "../../../../config/model/apps/resolved";
-import { type App, frontPort } from "../../../../config/model/apps/apps";
-import { scalesToZero } from "../../../../config/model/apps/scaleToZero";
+import { readyMadeEntries } from "../../../../platform/readyMade/entries";
+import type { ReadyMade } from "../../../../platform/readyMade/entry";
+import { podSpec } from "../../../../platform/apps/components/pod";
+import { appKeysOf } from "../../../../platform/apps/model/featureKeys";
+import { appsIn } from "../../../../platform/apps/model/resolved";
+import { type App, frontPort } from "../../../../platform/apps/model/apps";
+import { scalesToZero } from "../../../../platform/apps/model/scaleToZero";
 import { validate } from "../../../../platform/settings/validate";
-import { features } from "../../../../features";
+import { features } from "../../../../platform/features";
 import { exampleInput } from "../../../support/examples";
 
 /* Each ready-made application with each key of a feature: the key has its effect, or the preview names it. */

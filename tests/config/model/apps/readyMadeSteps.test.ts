@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
-import { readyMadeEntries } from "../../../../catalog/apps/entries";
-import type { EntryFacts, ReadyMade } from "../../../../catalog/apps/entry";
-import { inventree } from "../../../../catalog/apps/inventree";
-import { nextcloud } from "../../../../catalog/apps/nextcloud";
+import { readyMadeEntries } from "../../../../platform/readyMade/entries";
+import type { EntryFacts, ReadyMade } from "../../../../platform/readyMade/entry";
+import { inventree } from "../../../../platform/readyMade/inventree";
+import { nextcloud } from "../../../../platform/readyMade/nextcloud";
 
 const settingsOf = (entry: ReadyMade, facts: Partial<EntryFacts> = {}) =>
   entry.settings({

@@ -3,12 +3,12 @@ import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { readyMadePage } from "../../../../cli/schema/readyMadeTable";
-import { templateScript } from "../../../../components/apps/templates";
-import { containersOf } from "../../../../config/model/apps/containers";
-import { type App, completeAppIn } from "../../../../config/model/apps/apps";
-import { visibleVariables } from "../../../../config/model/apps/variables";
-import { root } from "../../../../config/base/root";
-import { features } from "../../../../features";
+import { templateScript } from "../../../../platform/apps/components/templates";
+import { containersOf } from "../../../../platform/apps/model/containers";
+import { type App, completeAppIn } from "../../../../platform/apps/model/apps";
+import { visibleVariables } from "../../../../platform/apps/model/variables";
+import { root } from "../../../../base/root";
+import { features } from "../../../../platform/features";
 import { settingsWith } from "../../../support/plannedFeatures";
 import { entries, login, nodes, safe, sharedStorage, smtp } from "../../../support/readyMade";
 

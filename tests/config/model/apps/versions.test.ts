@@ -1,15 +1,15 @@
-import { readyMadeEntries } from "../../../../catalog/apps/entries";
-import { repositoryOf } from "../../../../config/model/images/imageName";
-import { resolveApp } from "../../../../config/model/apps/resolve";
-import { appsIn } from "../../../../config/model/apps/resolved";
-import { compareReleases, type Release, releaseOf } from "../../../../config/model/images/tags";
-import { imageVersion, versionOf } from "../../../../config/model/images/version";
-import { containersOf } from "../../../../config/model/apps/containers";
-import { root } from "../../../../config/base/root";
-import { parseSettings } from "../../../../config/stackSettings";
+import { readyMadeEntries } from "../../../../platform/readyMade/entries";
+import { repositoryOf } from "../../../../platform/apps/images/imageName";
+import { resolveApp } from "../../../../platform/apps/model/resolve";
+import { appsIn } from "../../../../platform/apps/model/resolved";
+import { compareReleases, type Release, releaseOf } from "../../../../platform/apps/images/tags";
+import { imageVersion, versionOf } from "../../../../platform/apps/images/version";
+import { containersOf } from "../../../../platform/apps/model/containers";
+import { root } from "../../../../base/root";
+import { parseSettings } from "../../../../platform/stackFile/stackSettings";
 import { validate } from "../../../../platform/settings/validate";
-import { tagOf } from "../../../../config/base/versions";
-import { features } from "../../../../features";
+import { tagOf } from "../../../../base/versions";
+import { features } from "../../../../platform/features";
 import { exampleText } from "../../../support/examples";
 import { settingsInput } from "../../../support/settings";
 

@@ -1,6 +1,6 @@
 import fc from "../../../support/properties";
 import { planZones, zoneProblems } from "../../../../config/model/dns/plan";
-import { recordObjectName } from "../../../../components/dns/zoneObjects";
+import { recordObjectName } from "../../../../components/galeraDns/zoneObjects";
 import { type SettingsInput, settings } from "../../../support/settings";
 
 type Dns = NonNullable<SettingsInput["dns"]>;

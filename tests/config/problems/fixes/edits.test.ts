@@ -1,6 +1,6 @@
-import { parseStackFile } from "../../../../config/file/stackText";
+import { parseStackFile } from "../../../../platform/stackFile/stackText";
 import { leafPaths } from "../../../../config/file/configKeys";
-import { valueAtPath } from "../../../../config/base/values";
+import { valueAtPath } from "../../../../base/values";
 import { edited, isExact } from "./edits";
 import { faultyFiles, printedProblems, stackText } from "./faultyFiles";
 

@@ -1,5 +1,5 @@
 import { ConfigError } from "../../../../config/problems/configError";
-import { parseSettings } from "../../../../config/stackSettings";
+import { parseSettings } from "../../../../platform/stackFile/stackSettings";
 import { stackFileYaml } from "../../../../simulation/engine/dummyStack";
 import { settingsInput } from "../../../support/settings";
 import { rejections } from "../../rejections";

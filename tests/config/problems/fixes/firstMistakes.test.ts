@@ -1,5 +1,5 @@
 import { validate } from "../../../../platform/settings/validate";
-import { features } from "../../../../features";
+import { features } from "../../../../platform/features";
 import { exampleInput } from "../../../support/examples";
 import { merged } from "../../../support/settings";
 

@@ -1,9 +1,9 @@
 import { parse } from "yaml";
-import { readyMadeEntries } from "../../../../catalog/apps/entries";
+import { readyMadeEntries } from "../../../../platform/readyMade/entries";
 import { parsePath, type Problem } from "../../../../config/problems/problem";
 import { validate } from "../../../../platform/settings/validate";
-import { valueAtPath } from "../../../../config/base/values";
-import { features } from "../../../../features";
+import { valueAtPath } from "../../../../base/values";
+import { features } from "../../../../platform/features";
 import { exampleInput, exampleNames } from "../../../support/examples";
 import { homeNode } from "../../../support/settings";
 

@@ -9,7 +9,7 @@ import {
 } from "../../../../config/problems/fix";
 import { printedFix } from "../../../../config/problems/printedFix";
 import type { Problem } from "../../../../config/problems/problem";
-import { parseStackFile } from "../../../../config/file/stackText";
+import { parseStackFile } from "../../../../platform/stackFile/stackText";
 
 /** A file without a stack, so that changes are printed as edits. */
 const file = parseStackFile("config:\n  hybrid:network:\n    mtu: 1\n");

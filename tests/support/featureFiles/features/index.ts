@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { charts } from "../../../../catalog";
 import { vpsWorkload } from "../../../../catalog/chart";
-import type { Features } from "../../../../config/model/features/feature";
+import type { Features } from "../../../../platform/plans/feature";
 import { featureWith } from "../../plannedFeatures";
 
 const agent = vpsWorkload("agent", "", { hostNetwork: true, isLimitedByDefault: true });

@@ -18,7 +18,7 @@ import (
 
 var timeout time.Duration
 
-// drills/grounds/cilium/flow.ts describes the fields and the results.
+// tests/drills/grounds/cilium/flow.ts describes the fields and the results.
 type probe struct {
 	Host, Protocol, Query, URL string
 	Port                       int

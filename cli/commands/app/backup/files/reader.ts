@@ -1,11 +1,11 @@
 import { randomBytes } from "node:crypto";
-import { FixableError } from "../../../../../config/base/fixableError";
+import { FixableError } from "../../../../../base/fixableError";
 import type {
   CronJob,
   Job,
   Volume,
   VolumeMount,
-} from "../../../../../config/base/kubernetes/kinds/builtIn";
+} from "../../../../../base/kubernetes/kinds/builtIn";
 import { NotYet } from "../../../../base/wait";
 import type { Application } from "../../../../stack/cluster/application";
 import { claimsOfCronJob } from "../../../../stack/cluster/cronJob";

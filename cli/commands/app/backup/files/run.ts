@@ -1,14 +1,14 @@
 import { existsSync, renameSync, statSync } from "node:fs";
 import path, { posix } from "node:path";
-import { FixableError } from "../../../../../config/base/fixableError";
-import { objectAt } from "../../../../../config/base/json";
+import { FixableError } from "../../../../../base/fixableError";
+import { objectAt } from "../../../../../base/json";
 import { formatValue } from "../../../../../config/problems/problem";
 import type { FoundHolders } from "../../../../backups/data/searches";
 import { timeText } from "../../../../backups/data/text";
 import { appsWithBackups, readableId, volumeHolder } from "../../../../backups/volumes/volumes";
 import { refuseSeveral, UsageError } from "../../../../base/command/exitCodes";
 import { isTaken } from "../../../../base/files/newFile";
-import { withTemporaryFolder } from "../../../../../config/base/temporaryFolder";
+import { withTemporaryFolder } from "../../../../../base/temporaryFolder";
 import { plural, sizeText } from "../../../../base/terminal/amounts";
 import { withoutControls } from "../../../../base/terminal/printable";
 import { Application } from "../../../../stack/cluster/application";

@@ -1,8 +1,11 @@
 import { posix } from "node:path";
 import { text } from "node:stream/consumers";
-import { copyDirectory, volumeDirectory } from "../../../../../components/backup/snapshotScripts";
-import { numberAt, textAt, tryParseJson } from "../../../../../config/base/json";
-import { uniqueBy } from "../../../../../config/base/uniqueBy";
+import {
+  copyDirectory,
+  volumeDirectory,
+} from "../../../../../platform/backups/components/snapshotScripts";
+import { numberAt, textAt, tryParseJson } from "../../../../../base/json";
+import { uniqueBy } from "../../../../../base/uniqueBy";
 import type { Restic } from "./reader";
 
 /* The files of a snapshot, by the paths that the application knows. */

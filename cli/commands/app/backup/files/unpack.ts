@@ -3,7 +3,7 @@ import path from "node:path";
 import { Readable } from "node:stream";
 import { finished, pipeline } from "node:stream/promises";
 import { extract, type ReadEntry } from "tar";
-import { FixableError } from "../../../../../config/base/fixableError";
+import { FixableError } from "../../../../../base/fixableError";
 import { isTaken } from "../../../../base/files/newFile";
 import { printable } from "../../../../base/terminal/printable";
 import type { Chunks } from "../../copy/streams";

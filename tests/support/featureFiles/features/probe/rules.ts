@@ -1,4 +1,4 @@
-import { valueAt } from "../../../../../config/base/values";
+import { valueAt } from "../../../../../base/values";
 import { enabledFeature } from "../../../../../policies/engine/enabledFeatures";
 import { resourceRule } from "../../../../../policies/engine/rule";
 

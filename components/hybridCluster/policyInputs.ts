@@ -1,0 +1,30 @@
+import * as pulumi from "@pulumi/pulumi";
+import { eachPort } from "../../config/model/network/ports";
+import type { Settings } from "../../config/sections/settings";
+import { isValidated } from "../../config/settingsInCode";
+import { namespace } from "../../config/file/configKeys";
+import type { HybridClusterInputs } from "./arguments";
+import { publishedPorts } from "../shared/gateway/publishedPorts";
+
+/** The inputs of the component. The policy pack reads them, and compares the firewall with `adminCidrs`. */
+export function policyInputs(
+  settings: Settings,
+  written: HybridClusterInputs["settings"],
+): pulumi.Inputs {
+  const inputs = { cluster: settings.cluster, adminCidrs: settings.network.adminCidrs };
+  const isInStackFile =
+    isValidated(written) && new pulumi.Config(namespace).get("nodes") !== undefined;
+  return isInStackFile ? inputs : { ...inputs, shape: shapeOf(settings) };
+}
+
+/** The sections from which the policy pack takes the settings of its rules, if no stack file has them. */
+function shapeOf(settings: Settings): object {
+  const { nodes, network, gateway, vault, certificates } = settings;
+  return {
+    nodes,
+    network: { ...network, publishedPorts: publishedPorts(settings).flatMap(eachPort) },
+    gateway,
+    vault: { refresh: vault.refresh },
+    certificates: { acme: { directory: certificates.acme?.directory } },
+  };
+}

@@ -1,0 +1,36 @@
+import * as pulumi from "@pulumi/pulumi";
+import { textFix } from "../../config/problems/fix";
+import type { BackupSecretKey, SecretKey, VaultSecretKey } from "../../config/names/coreSecrets";
+import { throwProblems } from "../../config/problems/inCode";
+import { namespace } from "../../config/file/configKeys";
+
+type Key = SecretKey | BackupSecretKey | VaultSecretKey | "dnsToken";
+
+/** By their keys in a stack file. One that is absent comes from `hybrid:<key>` of the stack's configuration. */
+export type ClusterSecrets = Readonly<Partial<Record<Key, pulumi.Input<string> | undefined>>>;
+
+export function secretIfSet(given: ClusterSecrets, key: Key): pulumi.Output<string> | undefined {
+  const value = given[key];
+  return value === undefined ? new pulumi.Config(namespace).getSecret(key) : pulumi.secret(value);
+}
+
+/** @throws ConfigError that lists the missing ones */
+export function secretsFrom<Wanted extends Key>(
+  given: ClusterSecrets,
+  keys: readonly Wanted[],
+): Readonly<Record<Wanted, pulumi.Output<string>>> {
+  const entries = keys.map((key) => [key, secretIfSet(given, key)] as const);
+  throwProblems(
+    entries
+      .filter(([, value]) => value === undefined)
+      .map(([key]) => ({
+        path: key,
+        label: `secrets.${key}`,
+        message: "is missing, expected a secret",
+        ...textFix(
+          `pass it to HybridCluster, or run: pulumi config set --secret hybrid:${key} (docs/pulumi/components.md#secrets)`,
+        ),
+      })),
+  );
+  return Object.fromEntries(entries) as Record<Wanted, pulumi.Output<string>>;
+}

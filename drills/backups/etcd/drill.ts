@@ -1,9 +1,0 @@
-import { programDrill } from "../../harness/declaration";
-
-export default programDrill({
-  name: "etcd",
-  description:
-    "three real etcd members and an API server: total loss, restore, corrupted snapshots, kills",
-  tools: ["talos-config", "etcd", "etcdctl", "etcdutl", "kube-apiserver"],
-  programs: ["drills/backups/etcd/main.ts"],
-});

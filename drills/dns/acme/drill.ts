@@ -1,8 +1,0 @@
-import { programDrill } from "../../harness/declaration";
-
-export default programDrill({
-  name: "acme",
-  description: "certificates by DNS-01 from a real ACME server: wildcards, refusals, waits",
-  tools: ["pebble", "acme-order"],
-  programs: ["drills/dns/acme/main.ts"],
-});

@@ -1,8 +1,0 @@
-import { programDrill } from "../../harness/declaration";
-
-export default programDrill({
-  name: "verify",
-  description: "'hybrid verify' on three real nodes: it passes, and names each planted fault",
-  tools: ["real-node", "gateway-api", "kube-network-policies"],
-  programs: ["drills/life/verify/main.ts"],
-});

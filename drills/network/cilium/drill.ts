@@ -1,9 +1,0 @@
-import { programDrill } from "../../harness/declaration";
-
-export default programDrill({
-  name: "cilium",
-  description:
-    "real Cilium and cert-manager under the examples: certificates, flows, denials, the update of DNS, Hubble",
-  tools: ["cilium"],
-  programs: ["drills/network/cilium/main.ts"],
-});

@@ -1,8 +1,0 @@
-import { programDrill } from "../../harness/declaration";
-
-export default programDrill({
-  name: "real-node",
-  description: "two real kubelets: confinement, pod network, DNS, memory limits, a killed node",
-  tools: ["real-node"],
-  programs: ["drills/nodes/realNode/main.ts"],
-});

@@ -1,9 +1,0 @@
-import { programDrill } from "../../harness/declaration";
-
-export default programDrill({
-  name: "vault",
-  description:
-    "three real OpenBao nodes: leader lost, sealed, disks lost, restore, update, policies, logins, audit",
-  tools: ["control-plane", "kubectl", "bao", "former-bao"],
-  programs: ["drills/secrets/vault/main.ts"],
-});

@@ -1,8 +1,0 @@
-import type { Privileges } from "../../../config/model/features/feature";
-
-export const privilegesIn = (namespace: string): Privileges => ({
-  namespaces: [namespace],
-  hostNetwork: [`${namespace}/node-exporter`],
-  privileged: [`${namespace}/node-exporter`, `${namespace}/agent`],
-  gpuReaders: [`${namespace}/gpu-exporter`],
-});

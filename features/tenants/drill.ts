@@ -1,9 +1,0 @@
-import { programDrill } from "../../drills/harness/declaration";
-
-export default programDrill({
-  name: "tenants",
-  description:
-    "a tenant deploys by kubectl, the CI template and real Flux; each way out of its namespace is refused",
-  tools: ["control-plane", "gateway-api", "kubectl", "helm", "flux"],
-  programs: ["features/tenants/drill/main.ts"],
-});

@@ -1,0 +1,72 @@
+import { databaseBackups } from "../apps/checks/databaseWarnings";
+import { appAttachments } from "../apps/checks/attachments";
+import { appConnectionTraps } from "../apps/checks/connectionTraps";
+import { appContainers } from "../apps/checks/containers";
+import { appExtensions } from "../apps/checks/extensions";
+import { appHardware } from "../apps/checks/hardware";
+import { databaseVolumes } from "../apps/checks/databaseVolumes";
+import { appHostnames } from "../apps/checks/hostnames";
+import { appImageTraps } from "../apps/checks/imageTraps";
+import { appLimits } from "../apps/checks/limits";
+import { appMounts } from "../apps/checks/mounts";
+import { appNames } from "../apps/checks/names";
+import { appPorts } from "../apps/checks/ports";
+import { appReferences } from "../apps/checks/references";
+import { apps } from "../apps/checks/apps";
+import { appServices } from "../apps/checks/services";
+import { appShares } from "../apps/checks/shares";
+import { appSites } from "../apps/checks/sites";
+import { appVersions } from "../apps/checks/versions";
+import { appVpn } from "../apps/checks/vpn";
+import type { Check } from "../../config/checks/common/check";
+import { externalApps } from "../apps/checks/external";
+import { homeAccess } from "../homeAccess/check";
+import { inference } from "../../config/checks/services/inference";
+import { machineVolumes } from "../apps/checks/machineVolumes";
+import { mailFromVps } from "../mail/mailFromVps";
+import { readyMade } from "../apps/checks/readyMade";
+import { readyMadeLimits } from "../apps/checks/readyMadeLimits";
+import { hetznerVolumes } from "../../config/checks/storage/hetznerVolumes";
+import { shares } from "../../config/checks/storage/shares";
+import { ownNames } from "../../config/checks/dns/ownNames";
+import { smtp } from "../mail/check";
+import { stoppedApps } from "../apps/checks/stopped";
+import { unreadKeys } from "../apps/checks/unreadKeys";
+import { externalVault } from "../../config/checks/services/externalVault";
+import { appSecretFiles } from "../apps/checks/secretFiles";
+
+/** The checks of the platform's sections. Each list runs after the check of the core that is its key. */
+export const platformChecks: ReadonlyMap<Check, readonly Check[]> = new Map([
+  [externalVault, [appSecretFiles]],
+  [
+    inference,
+    [
+      apps,
+      appReferences,
+      appContainers,
+      readyMade,
+      readyMadeLimits,
+      unreadKeys,
+      appSites,
+      appHostnames,
+      homeAccess,
+      appNames,
+      appPorts,
+    ],
+  ],
+  [shares, [appServices, appShares, appMounts, appLimits, appAttachments, machineVolumes]],
+  [hetznerVolumes, [appExtensions, externalApps, stoppedApps, smtp]],
+  [
+    ownNames,
+    [
+      appHardware,
+      appVpn,
+      appImageTraps,
+      databaseVolumes,
+      databaseBackups,
+      appVersions,
+      appConnectionTraps,
+      mailFromVps,
+    ],
+  ],
+]);

@@ -1,0 +1,52 @@
+import type { Settings } from "../../config/sections/settings";
+import type { JsonObject } from "../../base/json";
+import { volumeProblems } from "../apps/deployed/changes";
+import { appsInState } from "../apps/components/deployedApps";
+import { completeAppsOf } from "../apps/checks/appEntries";
+import * as pulumi from "@pulumi/pulumi";
+import { backupKeyProblems } from "../backups/components/keyRotation";
+import { ConfigError, formatProblem } from "../../config/problems/configError";
+import { warn } from "../../config/problems/wording";
+import { closedAccessWarnings } from "../../migrations/platform/openAccess";
+import { featureListOf } from "../apps/model/inCode";
+import type { ClusterPlatform } from "../../components/shared/run/platform";
+import { platformWith } from "../settings/validate";
+import { appsIn } from "../apps/model/resolved";
+import { appAllowances } from "../apps/model/allowances";
+import { unstatedAccess } from "../apps/deployed/unstatedAccess";
+import { guardAppData } from "../apps/components/guard";
+import { dumpErrors, dumpErrorsAtStart, guardNodeUpdate } from "../apps/components/dumpGuard";
+
+async function rejectDataLoss(settings: Settings, resources: JsonObject): Promise<void> {
+  // `guardApps` prints the details, but may hold back only the applications.
+  const paths = volumeProblems(appsInState(resources), completeAppsOf(settings), settings).map(
+    ({ path }) => `hybrid:${path}`,
+  );
+  if (paths.length > 0) {
+    throw new pulumi.RunError(`${paths.join(", ")}: refused, so this run changes no resource`);
+  }
+  for (const problem of backupKeyProblems(settings, resources)) {
+    if (!problem.isWarning) throw new ConfigError([problem], pulumi.getStack());
+    await warn(formatProblem(problem, pulumi.getStack()));
+  }
+}
+
+const changeWarnings = (settings: Settings, resources: JsonObject): readonly string[] => [
+  ...closedAccessWarnings(settings, resources),
+  ...(settings.features ?? []).flatMap(
+    ({ key, own }) => featureListOf(settings)[key]?.consequences?.(own, settings, resources) ?? [],
+  ),
+];
+
+/** What a HybridCluster gets from the platform, if its settings or its state have applications or features. */
+export const clusterPlatform: ClusterPlatform = {
+  validation: (validated) => platformWith(validated && featureListOf(validated)),
+  allowances: (settings) => appsIn(settings).flatMap(appAllowances),
+  unstatedAccess: (settings) => unstatedAccess(completeAppsOf(settings)),
+  changeWarnings,
+  rejectDataLoss,
+  guardAppData,
+  guardNodeUpdate,
+  dumpErrorsAtStart,
+  dumpErrors,
+};

@@ -1,0 +1,39 @@
+// @lazyImports
+import { loadConfig, type LoadedConfig } from "../stackFile/load";
+import {
+  type VendorProviders,
+  vendorProviders,
+} from "../../components/talosNode/machines/vendorProviders";
+import type { FixedSettings } from "../../config/deployed/changes/fixedSettings";
+import { HybridCluster } from "../../components/hybridCluster";
+import type { Features } from "../plans/feature";
+import { providePlatform } from "../../components/shared/run/platform";
+import { clusterPlatform } from "./clusterPlatform";
+import { requireCheckpoints } from "../../components/shared/run/checkpoints";
+import { requireMigratedState } from "../../components/shared/run/migration";
+import { reportVolumeProblems } from "../apps/components/guard";
+import { guardChanges } from "../../components/hybridCluster/guards/changeGuard";
+import { refuse } from "../../config/problems/refusal";
+
+/** The stack file, and what the program creates from it before the cluster. */
+export interface LoadedStack extends LoadedConfig {
+  readonly providers: VendorProviders;
+  /** The stack output of that name. */
+  readonly fixedSettings: Promise<FixedSettings>;
+}
+
+/** The same, with the cluster. */
+export interface Stack extends LoadedStack {
+  readonly cluster: HybridCluster;
+}
+
+/** Loads and validates the stack file, starts the guard of changes, and creates the vendors' providers. */
+export function loadStack(features: Features): LoadedStack {
+  providePlatform(() => clusterPlatform);
+  requireCheckpoints();
+  requireMigratedState();
+  const config = loadConfig(reportVolumeProblems, features);
+  // Before the first resource, which waits for it.
+  const fixedSettings = guardChanges(config.settings, config.upgrade).catch(refuse);
+  return { ...config, fixedSettings, providers: vendorProviders(config.settings, config.secrets) };
+}
