@@ -72,6 +72,7 @@ const pulumi = require("@pulumi/pulumi");
 const hasAll = process.env.TEST_EDIT === "none";
 if (process.env.TEST_EDIT.includes("unreadable")) process.env.PULUMI_BACKEND_URL = "file:///dev/null/missing";
 if (process.env.TEST_EDIT.includes("unguarded")) delete pulumi.runtime.getStackResource().__transformations;
+${load("api.ts")};
 ${load("components/hybridCluster/deletions/guard.ts")}.guardDeletions();
 ${load("config/problems/refusal.ts")}.orRefuse(${load("components/shared/run/migration.ts")}.requireMigratedState);
 new (${load("components/hybridCluster/services/clusterNetwork.ts")}.ClusterNetwork)("network", {
