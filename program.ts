@@ -1,19 +1,19 @@
 // @lazyImports
-import { features } from "./platform/features";
-import { type StackOutputs, stackOutputs } from "./platform/stages/outputs";
-import type { Features } from "./platform/plans/feature";
-import { orRefuse } from "./config/problems/refusal";
-import { loadStack } from "./platform/stages/load";
-import { HybridCluster } from "./components/hybridCluster";
-import { gatewayApiChart } from "./config/run/gatewayApiChart";
-import { createFoundation, createServices } from "./platform/stages/services";
 import { GaleraDns } from "./components/galeraDns";
 import { ProviderDns } from "./components/galeraDns/providerDns";
+import { GpuInference } from "./components/gpuInference";
+import { HybridCluster } from "./components/hybridCluster";
+import { EtcdSnapshots } from "./components/hybridCluster/etcdSnapshots";
 import { sharedGateway } from "./components/hybridCluster/services/sharedGateway";
 import { Vault } from "./components/vault";
-import { EtcdSnapshots } from "./components/hybridCluster/etcdSnapshots";
-import { GpuInference } from "./components/gpuInference";
+import { orRefuse } from "./config/problems/refusal";
+import { gatewayApiChart } from "./config/run/gatewayApiChart";
+import { features } from "./platform/features";
+import type { Features } from "./platform/plans/feature";
 import { createApplications } from "./platform/stages/applications";
+import { loadStack } from "./platform/stages/load";
+import { type StackOutputs, stackOutputs } from "./platform/stages/outputs";
+import { createFoundation, createServices } from "./platform/stages/services";
 
 /** The whole program: creates everything that the stack file describes, and the resources of `custom/index.ts`. */
 export const hybridStack = (): StackOutputs => createProgram(features);

@@ -1,12 +1,12 @@
-import { coreSchema, type CoreSettings, type Settings } from "./sections/settings";
 import { z } from "zod";
-import { coreSecrets, type SecretSpec } from "./names/coreSecrets";
-import type { Problem } from "./problems/problem";
-import type { Fix } from "./problems/fix";
+import { valueAt } from "../base/values";
 import type { AppReader, Check, PartialSettings } from "./checks/common/check";
 import type { Judging } from "./checks/common/judgeFindings";
-import { valueAt } from "../base/values";
+import { coreSecrets, type SecretSpec } from "./names/coreSecrets";
+import type { Fix } from "./problems/fix";
+import type { Problem } from "./problems/problem";
 import { platformSlots } from "./sections/platformSlots";
+import { coreSchema, type CoreSettings, type Settings } from "./sections/settings";
 
 /* What the platform adds to the settings of the core: applications, backups of volumes, mail, and the features. */
 

@@ -1,8 +1,15 @@
 import { type RemovedKey, withoutRemovedKeys } from "../migrations/stackFile/removedKeys";
+import { checksWith, forChecks } from "./checks";
 import type { PartialSettings } from "./checks/common/check";
 import { type Judging, judgeFindings } from "./checks/common/judgeFindings";
+import { schemaProblems } from "./checks/input/schemaProblems";
 import { vendorKeys } from "./checks/nodes/machines";
+import { modelProviderProblems } from "./checks/services/inference";
+import { unknownServerTypes } from "./checks/sizing/serverLocations";
+import { withBackupSettings } from "./model/backups/destination";
 import { withDefaultTalos } from "./model/nodes/defaultTalos";
+import { withShapeDefaults } from "./model/shapeDefaults";
+import type { Platform, Schemas, Sections } from "./platform";
 import { removalFix } from "./problems/fix";
 import { isError, type Problem } from "./problems/problem";
 import { withSettledFixes } from "./problems/settledFixes";
@@ -11,13 +18,6 @@ import { exemptionsIn } from "./sections/policy";
 import { coreSchema, type CoreSettings, type Settings } from "./sections/settings";
 import { cleanForm } from "./sections/values/cleanForm";
 import { validParts } from "./sections/values/validParts";
-import type { Platform, Schemas, Sections } from "./platform";
-import { withBackupSettings } from "./model/backups/destination";
-import { withShapeDefaults } from "./model/shapeDefaults";
-import { unknownServerTypes } from "./checks/sizing/serverLocations";
-import { checksWith, forChecks } from "./checks";
-import { schemaProblems } from "./checks/input/schemaProblems";
-import { modelProviderProblems } from "./checks/services/inference";
 
 export type ValidationResult = { readonly warnings: readonly Problem[] } & (
   | { readonly settings: Settings; readonly problems: readonly [] }

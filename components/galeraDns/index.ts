@@ -1,16 +1,10 @@
-import { charts } from "../../catalog";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { externalDnsValues, pdnsWebhookValues, powerDnsOperatorValues } from "./chartValues";
-import { backupSummary } from "./databaseObjects";
-import { type BackupKeys, createGaleraDatabase } from "./galeraDatabase";
-import { apiKeySecret, dnsNamespace } from "./names";
-import { dsCommand } from "./nameServerConfiguration";
-import { createNameServers } from "./nameServers";
-import { networkPolicies } from "./networkPolicies";
-import { createZones } from "./zones";
+import { charts } from "../../catalog";
 import { planZones } from "../../config/model/dns/plan";
 import { placementOf } from "../../config/model/nodes/placement";
+import { orRefuse } from "../../config/problems/refusal";
+import type { HybridCluster, NodeSummary } from "../hybridCluster";
 import {
   backupKeysOf,
   clusterOf,
@@ -20,9 +14,15 @@ import {
   requireSetting,
 } from "../hybridCluster/inCluster";
 import { installChart } from "../shared/helm/charts";
-import type { HybridCluster, NodeSummary } from "../hybridCluster";
 import { openDigest } from "../shared/workloads/configHash";
-import { orRefuse } from "../../config/problems/refusal";
+import { externalDnsValues, pdnsWebhookValues, powerDnsOperatorValues } from "./chartValues";
+import { backupSummary } from "./databaseObjects";
+import { type BackupKeys, createGaleraDatabase } from "./galeraDatabase";
+import { apiKeySecret, dnsNamespace } from "./names";
+import { dsCommand } from "./nameServerConfiguration";
+import { createNameServers } from "./nameServers";
+import { networkPolicies } from "./networkPolicies";
+import { createZones } from "./zones";
 
 /** Authoritative DNS for the owner's zones. It answers as long as one name server runs. */
 export class GaleraDns extends pulumi.ComponentResource {

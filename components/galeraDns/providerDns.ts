@@ -1,14 +1,12 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { charts } from "../../catalog";
 import { objectAt } from "../../base/json";
 import { deployedResources } from "../../base/pulumi/stackState";
+import { charts } from "../../catalog";
 import { defaultOwnerId } from "../../config/deployed/state/dnsOwner";
 import { isSeed } from "../../config/deployed/state/seed";
-import { providerDnsValues, providerSecret } from "./provider";
-import { installChart } from "../shared/helm/charts";
+import { orRefuse } from "../../config/problems/refusal";
 import type { HybridCluster } from "../hybridCluster";
-import { openDigest } from "../shared/workloads/configHash";
 import {
   clusterOf,
   dependenciesOf,
@@ -16,7 +14,9 @@ import {
   joinCluster,
   requireSetting,
 } from "../hybridCluster/inCluster";
-import { orRefuse } from "../../config/problems/refusal";
+import { installChart } from "../shared/helm/charts";
+import { openDigest } from "../shared/workloads/configHash";
+import { providerDnsValues, providerSecret } from "./provider";
 
 async function defaultOwnerIdOf({ settings, auth }: HybridCluster): Promise<pulumi.Output<string>> {
   const resources = Object.entries(await deployedResources()).map(([urn, resource]) => ({

@@ -1,10 +1,13 @@
 import { createHash } from "node:crypto";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type CoreLogin, coreLoginOf } from "../../config/model/plans/coreLogin";
 import { ciliumPolicy } from "../../base/kubernetes/ciliumPolicy";
+import { hasGpu } from "../../config/model/nodes/labels";
+import { type CoreLogin, coreLoginOf } from "../../config/model/plans/coreLogin";
+import { proxmoxStorageClass } from "../../config/model/storage/volumeClasses";
+import { ownNameRules } from "../../config/names/networkRules";
+import { orRefuse } from "../../config/problems/refusal";
 import type { Settings } from "../../config/sections/settings";
-import { requireArguments } from "../shared/run/arguments";
 import {
   clusterOf,
   dependenciesOf,
@@ -12,6 +15,10 @@ import {
   joinCluster,
   requireSetting,
 } from "../hybridCluster/inCluster";
+import { operatorObject } from "../shared/kubernetes/operatorObject";
+import { requireArguments } from "../shared/run/arguments";
+import type { Vault } from "../vault";
+import { readsSecretsLabel } from "../vault/secrets/serviceSecret";
 import { createClientSecrets, createLoginSecret } from "./clientSecrets";
 import { createGpuStack } from "./gpuStack";
 import { deploymentSpec, pullSpec } from "./modelServer";
@@ -28,13 +35,6 @@ import {
 import { gatewayEgress, loginEgress, networkPolicies } from "./networkPolicies";
 import { proxyFileTexts } from "./proxyFiles";
 import { routeSpec } from "./route";
-import { operatorObject } from "../shared/kubernetes/operatorObject";
-import { readsSecretsLabel } from "../vault/secrets/serviceSecret";
-import type { Vault } from "../vault";
-import { ownNameRules } from "../../config/names/networkRules";
-import { hasGpu } from "../../config/model/nodes/labels";
-import { proxmoxStorageClass } from "../../config/model/storage/volumeClasses";
-import { orRefuse } from "../../config/problems/refusal";
 
 /** The arguments for a cluster with `inference.hostname`. */
 export interface InferenceInCluster extends InCluster {

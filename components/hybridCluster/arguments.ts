@@ -1,30 +1,30 @@
 // @lazyImports
 import path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import { gatewayApiChart } from "../../config/run/gatewayApiChart";
-import { guardRun, refuse } from "../../config/problems/refusal";
 import { hasEngine, isInline } from "../../base/pulumi/run";
+import { type HeldVersions, parseHeldVersions } from "../../config/deployed/state/upgradeRun";
+import { guardRun, refuse } from "../../config/problems/refusal";
+import { gatewayApiChart } from "../../config/run/gatewayApiChart";
+import { upgradeVariable } from "../../config/run/repairRun";
 import type { Settings } from "../../config/sections/settings";
 import { type ClusterSettings, validatedSettings } from "../../config/settingsInCode";
-import { upgradeVariable } from "../../config/run/repairRun";
-import { type HeldVersions, parseHeldVersions } from "../../config/deployed/state/upgradeRun";
-import { declarationsOf } from "../shared/routing/declarations";
-import { guardCluster } from "./guards/changeGuard";
-import { PersistentAuth } from "./persistentAuth";
-import { providerAt } from "../talosNode/machines/vendorProviders";
-import { BackupFolder } from "./protection/folder";
-import { rejectOtherArguments, requireArguments } from "../shared/run/arguments";
-import { claimNames } from "../shared/run/claimedNames";
-import { componentOptions } from "./options";
-import { type ClusterSecrets, secretIfSet } from "./secrets";
-import { requiredTokens, vendorsWithoutProvider, withProviders } from "./providers";
-import { createDefaultAuth } from "./defaultAuth";
-import { guardDeletions } from "./deletions/guard";
 import { transformKubernetesResources } from "../shared/kubernetes/transformations";
+import { declarationsOf } from "../shared/routing/declarations";
+import { rejectOtherArguments, requireArguments } from "../shared/run/arguments";
 import { requireCheckpoints } from "../shared/run/checkpoints";
+import { claimNames } from "../shared/run/claimedNames";
 import { requireMigratedState } from "../shared/run/migration";
 import { warnOfOldEngine } from "../shared/run/oldEngine";
 import { loadPlatform, validationOf } from "../shared/run/platform";
+import { providerAt } from "../talosNode/machines/vendorProviders";
+import { createDefaultAuth } from "./defaultAuth";
+import { guardDeletions } from "./deletions/guard";
+import { guardCluster } from "./guards/changeGuard";
+import { componentOptions } from "./options";
+import { PersistentAuth } from "./persistentAuth";
+import { BackupFolder } from "./protection/folder";
+import { requiredTokens, vendorsWithoutProvider, withProviders } from "./providers";
+import { type ClusterSecrets, secretIfSet } from "./secrets";
 import { warnOfArguments } from "./unreadSections";
 
 /** The arguments of HybridCluster. */

@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { generatorContract } from "../../config/model/nodes/talosLibrary";
 import type { Settings } from "../../config/sections/settings";
-import { authUrnOf } from "./deletions/findings";
 import { mapInput } from "../shared/kubernetes/inputs";
+import { authUrnOf } from "./deletions/findings";
 import { PersistentAuth } from "./persistentAuth";
 import { type ClusterSecrets, secretIfSet } from "./secrets";
 

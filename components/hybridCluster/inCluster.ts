@@ -1,12 +1,12 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { editFix } from "../../config/problems/fix";
-import { orRefuse } from "../../config/problems/refusal";
 import { type BackupSecretKey, backupSecretKeys } from "../../config/names/coreSecrets";
+import { editFix } from "../../config/problems/fix";
 import { throwProblems } from "../../config/problems/inCode";
-import { componentOptions } from "./options";
+import { orRefuse } from "../../config/problems/refusal";
+import { requireArguments } from "../shared/run/arguments";
 import { guardComponent } from "../shared/run/composition";
 import type { HybridCluster } from ".";
-import { requireArguments } from "../shared/run/arguments";
+import { componentOptions } from "./options";
 
 /** The arguments of a component that takes everything from its cluster. */
 export interface InCluster {

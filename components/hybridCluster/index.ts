@@ -1,30 +1,30 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { resourceType } from "../../base/pulumi/resourceTypes";
-import { unjoinedNodes } from "../../config/run/restoreRun";
-import { hasVendor } from "../../config/model/nodes/topology";
-import { orRefuse } from "../../config/problems/refusal";
-import type { Role, Settings, Site } from "../../config/sections/settings";
-import { HetznerAllowances } from "./services/hetznerAllowances";
-import { clusterAccess } from "./members/access";
-import { completeCluster, type CompletedCluster, type HybridClusterInputs } from "./arguments";
-import { type ClusterSecrets, secretsFrom } from "./secrets";
-import { clusterMembers, type MembersWithWorkers } from "./members/members";
 import { planZones } from "../../config/model/dns/plan";
 import { clusterMtu, type MtuChain } from "../../config/model/network/mtuChain";
 import { placementOf } from "../../config/model/nodes/placement";
+import { hasVendor } from "../../config/model/nodes/topology";
+import { orRefuse } from "../../config/problems/refusal";
+import { unjoinedNodes } from "../../config/run/restoreRun";
+import type { Role, Settings, Site } from "../../config/sections/settings";
 import { ClusterProvider } from "../shared/kubernetes/clusterProvider";
 import { transformKubernetesResources } from "../shared/kubernetes/transformations";
+import type { ClusterNode } from "../talosNode";
+import { reportPendingSchematics } from "../talosNode/machineConfig/pendingSchematics";
+import { completeCluster, type CompletedCluster, type HybridClusterInputs } from "./arguments";
+import { clusterAccess } from "./members/access";
+import { clusterMembers, type MembersWithWorkers } from "./members/members";
 import type { PersistentAuth } from "./persistentAuth";
+import { policyInputs } from "./policyInputs";
+import { type ClusterSecrets, secretsFrom } from "./secrets";
 import { CertManager } from "./services/certManager";
 import { featureCiliumValues } from "./services/ciliumValues";
 import { ClusterNetwork } from "./services/clusterNetwork";
 import { ClusterStorage } from "./services/clusterStorage";
 import { gvisorRuntime } from "./services/gvisorRuntime";
+import { HetznerAllowances } from "./services/hetznerAllowances";
 import { sharedGateway } from "./services/sharedGateway";
-import { reportPendingSchematics } from "../talosNode/machineConfig/pendingSchematics";
-import type { ClusterNode } from "../talosNode";
-import { policyInputs } from "./policyInputs";
 
 // A component inherits only the transformations that exist at its creation. The constructor is too late for a
 // component of the owner that contains the cluster.

@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { guarded } from "../../config/problems/refusal";
 import type { Settings } from "../../config/sections/settings";
-import { annotateObjects } from "../shared/kubernetes/transformations";
 import { withHelmValues } from "../shared/helm/charts";
+import { annotateObjects } from "../shared/kubernetes/transformations";
 
 /** The options of a component that stands beside a cluster, or is one. */
 export function componentOptions(

@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
+import { namespace } from "../../config/file/configKeys";
 import { eachPort } from "../../config/model/network/ports";
 import type { Settings } from "../../config/sections/settings";
 import { isValidated } from "../../config/settingsInCode";
-import { namespace } from "../../config/file/configKeys";
-import type { HybridClusterInputs } from "./arguments";
 import { publishedPorts } from "../shared/gateway/publishedPorts";
+import type { HybridClusterInputs } from "./arguments";
 
 /** The inputs of the component. The policy pack reads them, and compares the firewall with `adminCidrs`. */
 export function policyInputs(

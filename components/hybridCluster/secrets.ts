@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
-import { textFix } from "../../config/problems/fix";
-import type { BackupSecretKey, SecretKey, VaultSecretKey } from "../../config/names/coreSecrets";
-import { throwProblems } from "../../config/problems/inCode";
 import { namespace } from "../../config/file/configKeys";
+import type { BackupSecretKey, SecretKey, VaultSecretKey } from "../../config/names/coreSecrets";
+import { textFix } from "../../config/problems/fix";
+import { throwProblems } from "../../config/problems/inCode";
 
 type Key = SecretKey | BackupSecretKey | VaultSecretKey | "dnsToken";
 

@@ -1,9 +1,9 @@
+import { valueAtPath } from "../../base/values";
+import type { HeldVersions } from "../../config/deployed/state/upgradeRun";
 import { parsePath } from "../../config/problems/problem";
 import { keyName, warn } from "../../config/problems/wording";
 import type { Settings } from "../../config/sections/settings";
 import { type ClusterSettings, isValidated } from "../../config/settingsInCode";
-import type { HeldVersions } from "../../config/deployed/state/upgradeRun";
-import { valueAtPath } from "../../base/values";
 import { declarationsOf } from "../shared/routing/declarations";
 import { compositionOf } from "../shared/run/composition";
 

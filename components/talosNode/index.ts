@@ -12,16 +12,16 @@ import type {
   VpsNodeSettings,
 } from "../../config/sections/settings";
 import { checkedWorkerArgs, type Worker, workerOptions } from "./addedWorker";
+import { reportPatchEdit } from "./gate/patchEdit";
+import { endpointDocument } from "./machineConfig/cluster";
+import { serializeDocument } from "./machineConfig/document";
+import { keepFixedSettings } from "./machineConfig/fixedConfiguration";
+import { configuredInstaller } from "./machineConfig/installer";
 import { rejectedRebootHook, talosWaitHooks } from "./machines/configurationErrors";
 import { type HetznerMachineArgs, hetznerMachine } from "./machines/hetznerMachine";
 import type { Machine, MachineOptions } from "./machines/machine";
 import { ownMachine, ownMachineHooks } from "./machines/own/ownMachine";
 import { type ProxmoxMachineArgs, proxmoxMachine } from "./machines/proxmoxMachine";
-import { keepFixedSettings } from "./machineConfig/fixedConfiguration";
-import { endpointDocument } from "./machineConfig/cluster";
-import { serializeDocument } from "./machineConfig/document";
-import { configuredInstaller } from "./machineConfig/installer";
-import { reportPatchEdit } from "./gate/patchEdit";
 
 /** What a node needs at each vendor. */
 interface CommonNodeArgs {

@@ -1,19 +1,14 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { charts } from "../../catalog";
 import { resourceType } from "../../base/pulumi/resourceTypes";
-import type { BackupSecretKey, VaultSecretKey } from "../../config/names/coreSecrets";
+import { charts } from "../../catalog";
 import { requiredSecrets } from "../../config/model/cluster/neededSecrets";
 import { placementOf } from "../../config/model/nodes/placement";
 import { topologyOf } from "../../config/model/nodes/topology";
+import type { BackupSecretKey, VaultSecretKey } from "../../config/names/coreSecrets";
+import { orRefuse } from "../../config/problems/refusal";
 import type { Settings } from "../../config/sections/settings";
-import type { PersistentAuth } from "../hybridCluster/persistentAuth";
-import { installChart } from "../shared/helm/charts";
 import type { HybridCluster } from "../hybridCluster";
-import { reloaderValues } from "./secrets/chartValues";
-import { createCsi } from "./secrets/csi";
-import { createSealedSecrets } from "./secrets/sealedSecrets";
-import { createSecretStores } from "./secrets/stores";
 import {
   backupKeysOf,
   clusterOf,
@@ -21,12 +16,17 @@ import {
   type InCluster,
   joinCluster,
 } from "../hybridCluster/inCluster";
+import type { PersistentAuth } from "../hybridCluster/persistentAuth";
+import { installChart } from "../shared/helm/charts";
 import { externalVaultOf, serviceAccountPublicKey, setupScript } from "./external";
 import { flavors } from "./flavors";
 import { vaultNamespace } from "./names";
+import { reloaderValues } from "./secrets/chartValues";
+import { createCsi } from "./secrets/csi";
+import { createSealedSecrets } from "./secrets/sealedSecrets";
+import { createSecretStores } from "./secrets/stores";
 import { createServers } from "./servers";
 import { snapshotSummary } from "./snapshots";
-import { orRefuse } from "../../config/problems/refusal";
 
 interface VaultSecrets {
   /** Those that the configured seal, storage and OIDC login require. */

@@ -1,8 +1,8 @@
 import { z } from "zod";
-import type { Path } from "./yamlText";
-import { fullKey, leafPaths, parseSection, shortKey } from "./configKeys";
 import { noteEncrypted } from "../../base/secrets/encryptedValues";
 import { valueAtPath } from "../../base/values";
+import { fullKey, leafPaths, parseSection, shortKey } from "./configKeys";
+import type { Path } from "./yamlText";
 
 /** Values that the program only passes on. They stay secret, and only a deployment decrypts them. */
 export const isPassedOn = (path: Path): boolean =>

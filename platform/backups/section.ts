@@ -1,5 +1,5 @@
-import { bucket, verifyRuns } from "../../config/sections/bucket";
 import { backupSchedules, ownBuckets } from "../../config/sections/backup";
+import { bucket, verifyRuns } from "../../config/sections/bucket";
 
 /** The schema of `hybrid:appBackups`. */
 export const appBackupsSchema = bucket({

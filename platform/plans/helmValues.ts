@@ -1,9 +1,9 @@
-import type { EnabledFeature } from "./enabled";
-import type { Features } from "./feature";
-import { removalFix } from "../../config/problems/fix";
-import type { Problem } from "../../config/problems/problem";
 import type { PartialSettings } from "../../config/checks/common/check";
 import { checkChart } from "../../config/checks/services/helmValues";
+import { removalFix } from "../../config/problems/fix";
+import type { Problem } from "../../config/problems/problem";
+import type { EnabledFeature } from "./enabled";
+import type { Features } from "./feature";
 
 /** As `helmValues`, for the charts of features. Values of a chart that is not installed get a warning. */
 export function featureHelmValues(

@@ -1,7 +1,14 @@
+import type { PartialSettings } from "../../config/checks/common/check";
+import { judgeFindings, type Judging } from "../../config/checks/common/judgeFindings";
+import type { Planned, Platform } from "../../config/platform";
+import { isError, type Problem } from "../../config/problems/problem";
 import { withAbsentHome } from "../../config/sections/absentKeys";
 import type { CoreSettings, Settings } from "../../config/sections/settings";
+import { unreadMetrics } from "../apps/checks/unreadKeys";
+import { rememberFeatures } from "../apps/model/inCode";
 import { extendBy, inOrderOfFeatures, resolveApps } from "../apps/model/resolve";
 import { resolvedAppsOf, withResolvedApps } from "../apps/model/resolved";
+import { withValidApps } from "../apps/model/validEntries";
 import {
   type EnabledFeature,
   enabledFeatures,
@@ -10,15 +17,8 @@ import {
   withSections,
 } from "../plans/enabled";
 import type { Features } from "../plans/feature";
-import { plansOf } from "../plans/plans";
-import type { PartialSettings } from "../../config/checks/common/check";
-import { judgeFindings, type Judging } from "../../config/checks/common/judgeFindings";
-import { isError, type Problem } from "../../config/problems/problem";
-import type { Planned, Platform } from "../../config/platform";
 import { featureHelmValues } from "../plans/helmValues";
-import { unreadMetrics } from "../apps/checks/unreadKeys";
-import { rememberFeatures } from "../apps/model/inCode";
-import { withValidApps } from "../apps/model/validEntries";
+import { plansOf } from "../plans/plans";
 
 interface Derived<Result> {
   readonly settings: Result;

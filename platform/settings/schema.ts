@@ -1,13 +1,13 @@
 import { parse } from "yaml";
 import { charts } from "../../catalog";
-import { appSchema, appsSchema } from "../apps/section";
+import { coreSecrets } from "../../config/names/coreSecrets";
+import type { Schemas } from "../../config/platform";
 import { type ChangeRule, changeRules } from "../../config/sections/changeRules";
 import { coreSchema, helmValuesSchema } from "../../config/sections/settings";
-import { coreSecrets } from "../../config/names/coreSecrets";
-import type { Feature, Features } from "../plans/feature";
+import { appSchema, appsSchema } from "../apps/section";
 import { appBackupsSchema } from "../backups/section";
 import { smtpSection } from "../mail/section";
-import type { Schemas } from "../../config/platform";
+import type { Feature, Features } from "../plans/feature";
 import { platformChangeRules } from "./changeRules";
 
 const platformSections = {

@@ -1,15 +1,15 @@
-import type { Problem } from "../../config/problems/problem";
 import { z } from "zod";
-import { stopFix } from "../apps/model/stopped";
 import { ownValue, valueAtPath } from "../../base/values";
-import { composeEdit, composeValueEdit } from "../apps/checks/composeKeys";
-import { editFix, type Fix, removalFix } from "../../config/problems/fix";
-import type { Features } from "../plans/feature";
-import { booleans } from "../../config/sections/values/spellings";
-import { keyName } from "../../config/problems/wording";
 import type { SchemaAdvice } from "../../config/platform";
-import { unlistedFeature } from "../plans/unlisted";
+import { editFix, type Fix, removalFix } from "../../config/problems/fix";
+import type { Problem } from "../../config/problems/problem";
+import { keyName } from "../../config/problems/wording";
+import { booleans } from "../../config/sections/values/spellings";
+import { composeEdit, composeValueEdit } from "../apps/checks/composeKeys";
 import { unknownUse } from "../apps/checks/unknownUse";
+import { stopFix } from "../apps/model/stopped";
+import type { Features } from "../plans/feature";
+import { unlistedFeature } from "../plans/unlisted";
 import { stackSchemaOf } from "./schema";
 
 type Path = readonly PropertyKey[];

@@ -1,19 +1,19 @@
-import type { Features } from "../plans/feature";
+import { checksWith } from "../../config/checks";
+import type { AppReader, Check } from "../../config/checks/common/check";
+import type { Judging } from "../../config/checks/common/judgeFindings";
 import type { Platform, Sections } from "../../config/platform";
-import { stackSchemaOf } from "./schema";
-import { schemaAdvice } from "./schemaAdvice";
-import { platformChecks } from "./checks";
+import { validateWith, type ValidationResult } from "../../config/validate";
 import { appsOf, completeAppsOf } from "../apps/checks/appEntries";
 import { podsOfApps } from "../apps/checks/apps";
-import { withRequestedSections } from "../plans/enabled";
-import { withFeatureKeys } from "../apps/model/featureKeys";
-import { planning } from "./planning";
 import { withMarkedValues } from "../apps/checks/markedValues";
+import { withFeatureKeys } from "../apps/model/featureKeys";
+import { withRequestedSections } from "../plans/enabled";
+import type { Features } from "../plans/feature";
 import { unlistedFeature } from "../plans/unlisted";
-import type { AppReader, Check } from "../../config/checks/common/check";
-import { checksWith } from "../../config/checks";
-import type { Judging } from "../../config/checks/common/judgeFindings";
-import { validateWith, type ValidationResult } from "../../config/validate";
+import { platformChecks } from "./checks";
+import { planning } from "./planning";
+import { stackSchemaOf } from "./schema";
+import { schemaAdvice } from "./schemaAdvice";
 
 const appReader: AppReader = { entries: appsOf, resolved: completeAppsOf, pods: podsOfApps };
 

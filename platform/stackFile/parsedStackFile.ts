@@ -1,5 +1,5 @@
-import type { Features } from "../plans/feature";
 import type { StackDocument } from "../../config/file/stackDocument";
+import type { Features } from "../plans/feature";
 
 /** A stack file, as it was read with a list of features. */
 export interface ParsedStackFile extends StackDocument {

@@ -1,21 +1,21 @@
-import type { Settings } from "../../config/sections/settings";
-import type { JsonObject } from "../../base/json";
-import { volumeProblems } from "../apps/deployed/changes";
-import { appsInState } from "../apps/components/deployedApps";
-import { completeAppsOf } from "../apps/checks/appEntries";
 import * as pulumi from "@pulumi/pulumi";
-import { backupKeyProblems } from "../backups/components/keyRotation";
+import type { JsonObject } from "../../base/json";
+import type { ClusterPlatform } from "../../components/shared/run/platform";
 import { ConfigError, formatProblem } from "../../config/problems/configError";
 import { warn } from "../../config/problems/wording";
+import type { Settings } from "../../config/sections/settings";
 import { closedAccessWarnings } from "../../migrations/platform/openAccess";
-import { featureListOf } from "../apps/model/inCode";
-import type { ClusterPlatform } from "../../components/shared/run/platform";
-import { platformWith } from "../settings/validate";
-import { appsIn } from "../apps/model/resolved";
-import { appAllowances } from "../apps/model/allowances";
-import { unstatedAccess } from "../apps/deployed/unstatedAccess";
-import { guardAppData } from "../apps/components/guard";
+import { completeAppsOf } from "../apps/checks/appEntries";
+import { appsInState } from "../apps/components/deployedApps";
 import { dumpErrors, dumpErrorsAtStart, guardNodeUpdate } from "../apps/components/dumpGuard";
+import { guardAppData } from "../apps/components/guard";
+import { volumeProblems } from "../apps/deployed/changes";
+import { unstatedAccess } from "../apps/deployed/unstatedAccess";
+import { appAllowances } from "../apps/model/allowances";
+import { featureListOf } from "../apps/model/inCode";
+import { appsIn } from "../apps/model/resolved";
+import { backupKeyProblems } from "../backups/components/keyRotation";
+import { platformWith } from "../settings/validate";
 
 async function rejectDataLoss(settings: Settings, resources: JsonObject): Promise<void> {
   // `guardApps` prints the details, but may hold back only the applications.

@@ -1,19 +1,19 @@
 // @lazyImports
-import { loadConfig, type LoadedConfig } from "../stackFile/load";
+import { HybridCluster } from "../../components/hybridCluster";
+import { guardChanges } from "../../components/hybridCluster/guards/changeGuard";
+import { requireCheckpoints } from "../../components/shared/run/checkpoints";
+import { requireMigratedState } from "../../components/shared/run/migration";
+import { providePlatform } from "../../components/shared/run/platform";
 import {
   type VendorProviders,
   vendorProviders,
 } from "../../components/talosNode/machines/vendorProviders";
 import type { FixedSettings } from "../../config/deployed/changes/fixedSettings";
-import { HybridCluster } from "../../components/hybridCluster";
-import type { Features } from "../plans/feature";
-import { providePlatform } from "../../components/shared/run/platform";
-import { clusterPlatform } from "./clusterPlatform";
-import { requireCheckpoints } from "../../components/shared/run/checkpoints";
-import { requireMigratedState } from "../../components/shared/run/migration";
-import { reportVolumeProblems } from "../apps/components/guard";
-import { guardChanges } from "../../components/hybridCluster/guards/changeGuard";
 import { refuse } from "../../config/problems/refusal";
+import { reportVolumeProblems } from "../apps/components/guard";
+import type { Features } from "../plans/feature";
+import { loadConfig, type LoadedConfig } from "../stackFile/load";
+import { clusterPlatform } from "./clusterPlatform";
 
 /** The stack file, and what the program creates from it before the cluster. */
 export interface LoadedStack extends LoadedConfig {

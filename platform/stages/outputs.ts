@@ -1,12 +1,12 @@
 // @lazyImports
-import type { Services } from "./services";
 import { GaleraDns } from "../../components/galeraDns";
-import { EtcdSnapshots } from "../../components/hybridCluster/etcdSnapshots";
 import { GpuInference } from "../../components/gpuInference";
+import { EtcdSnapshots } from "../../components/hybridCluster/etcdSnapshots";
+import { backupIdentity } from "../../components/shared/uploads/sealBackup";
+import { failureImpactSummary } from "../settings/failureImpact";
 import type { Applications } from "./applications";
 import type { Stack } from "./load";
-import { failureImpactSummary } from "../settings/failureImpact";
-import { backupIdentity } from "../../components/shared/uploads/sealBackup";
+import type { Services } from "./services";
 
 /** The outputs of the stack, by name. */
 export type StackOutputs = Readonly<Record<string, unknown>>;

@@ -1,25 +1,25 @@
 // @lazyImports
 import type * as pulumi from "@pulumi/pulumi";
-import { createLoginJob } from "./vaultLogin";
+import { GaleraDns } from "../../components/galeraDns";
+import { inferenceNamespace } from "../../components/gpuInference/names";
+import { Vault } from "../../components/vault";
+import { coreLoginOf } from "../../config/model/plans/coreLogin";
+import { watchForBackups } from "../backups/components/beforeUpdates";
+import { claimBackups } from "../backups/components/claims/claimBackups";
+import { repositoryKey } from "../backups/components/key";
+import { objectBackups } from "../backups/components/objects";
+import { BackupServer, createBackupServer } from "../backups/components/server";
+import { clientSecretIn } from "../plans/components/clientSecret";
+import type { SharedSecret } from "../plans/components/context";
 import {
   createFeatures,
   createFirstFeatures,
   type EnabledFeatures,
   prerequisitesOf,
 } from "../plans/components/createFeatures";
-import { Vault } from "../../components/vault";
-import { BackupServer, createBackupServer } from "../backups/components/server";
-import type { SharedSecret } from "../plans/components/context";
 import type { Stack } from "./load";
 import { markCluster } from "./stackMark";
-import { watchForBackups } from "../backups/components/beforeUpdates";
-import { GaleraDns } from "../../components/galeraDns";
-import { coreLoginOf } from "../../config/model/plans/coreLogin";
-import { clientSecretIn } from "../plans/components/clientSecret";
-import { inferenceNamespace } from "../../components/gpuInference/names";
-import { repositoryKey } from "../backups/components/key";
-import { claimBackups } from "../backups/components/claims/claimBackups";
-import { objectBackups } from "../backups/components/objects";
+import { createLoginJob } from "./vaultLogin";
 
 /** What the platform creates before DNS, Vault and inference. */
 export interface Foundation {

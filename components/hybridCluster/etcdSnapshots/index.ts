@@ -1,13 +1,13 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { topologyOf } from "../../../config/model/nodes/topology";
-import { etcdBackupNamespace, etcdBackupRole } from "../../shared/uploads/etcdBackup";
-import { snapshotNames, snapshotSpec, snapshotStatement, usesDerivedKey } from "./snapshots";
-import { backupKeysOf, clusterOf, dependenciesOf, type InCluster, joinCluster } from "../inCluster";
-import { bucketSecretKeys } from "../../shared/uploads/bucketUpload";
-import { operatorObject } from "../../shared/kubernetes/operatorObject";
-import { createRecipient } from "../../shared/uploads/sealBackup";
 import { orRefuse } from "../../../config/problems/refusal";
+import { operatorObject } from "../../shared/kubernetes/operatorObject";
+import { bucketSecretKeys } from "../../shared/uploads/bucketUpload";
+import { etcdBackupNamespace, etcdBackupRole } from "../../shared/uploads/etcdBackup";
+import { createRecipient } from "../../shared/uploads/sealBackup";
+import { backupKeysOf, clusterOf, dependenciesOf, type InCluster, joinCluster } from "../inCluster";
+import { snapshotNames, snapshotSpec, snapshotStatement, usesDerivedKey } from "./snapshots";
 
 /**
  * Uploads encrypted etcd snapshots to a bucket on a schedule. Creates nothing unless

@@ -1,5 +1,5 @@
-import { textFix } from "../../../config/problems/fix";
 import { ofRun } from "../../../base/pulumi/run";
+import { textFix } from "../../../config/problems/fix";
 import { throwProblems } from "../../../config/problems/inCode";
 
 /** The names that this run has claimed, each after its kind. */

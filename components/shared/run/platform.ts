@@ -1,10 +1,10 @@
 // @lazyImports
-import type { PlatformChanges } from "../../../config/deployed/changes/deployedStack";
-import type { Settings } from "../../../config/sections/settings";
-import { noPlatform, type Platform, usesPlatform } from "../../../config/platform";
-import type { Allowance } from "../../../config/model/storage/allowances";
-import type { JsonObject } from "../../../base/json";
 import * as pulumi from "@pulumi/pulumi";
+import type { JsonObject } from "../../../base/json";
+import type { PlatformChanges } from "../../../config/deployed/changes/deployedStack";
+import type { Allowance } from "../../../config/model/storage/allowances";
+import { noPlatform, type Platform, usesPlatform } from "../../../config/platform";
+import type { Settings } from "../../../config/sections/settings";
 import { type ClusterSettings, isValidated } from "../../../config/settingsInCode";
 
 /*

@@ -1,5 +1,5 @@
-import type { AppPod, AppReader, PartialSettings } from "./check";
 import type { Site } from "../../sections/settings";
+import type { AppPod, AppReader, PartialSettings } from "./check";
 
 /* The applications, for the checks of the core. */
 

@@ -1,6 +1,6 @@
-import { isWithin } from "../../sections/values/dnsNames";
-import { formatValue } from "../../problems/problem";
 import { privateDomains } from "../../../base/specialNetworks";
+import { formatValue } from "../../problems/problem";
+import { isWithin } from "../../sections/values/dnsNames";
 
 /** Why Let's Encrypt certifies no such name; undefined for a name in a public domain. */
 export function privateNameMessage(name: string): string | undefined {

@@ -1,5 +1,5 @@
-import type { CoreSettings, Site } from "../../sections/settings";
 import type { PlacedApp } from "../../checks/common/check";
+import type { CoreSettings, Site } from "../../sections/settings";
 import type { ValidParts } from "../../sections/values/validParts";
 import { runsWorkloads } from "../nodes/topology";
 

@@ -1,10 +1,10 @@
 import { containers } from "../../../catalog/containers";
-import type { PlannedPods } from "../plans/plan";
-import { hasSite, topologyOf, type TopologySettings } from "../nodes/topology";
-import { managedZones } from "../dns/managedZones";
-import { isWithin } from "../../sections/values/dnsNames";
-import type { DnsSettings } from "../dns/parseZones";
 import type { AppEntrySettings } from "../../sections/settings";
+import { isWithin } from "../../sections/values/dnsNames";
+import { managedZones } from "../dns/managedZones";
+import type { DnsSettings } from "../dns/parseZones";
+import { hasSite, topologyOf, type TopologySettings } from "../nodes/topology";
+import type { PlannedPods } from "../plans/plan";
 
 /* What applications with `access: home` need of a cluster. */
 

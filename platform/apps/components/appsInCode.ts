@@ -1,7 +1,7 @@
-import { resolvedAppsOf, withResolvedApps } from "../model/resolved";
+import { ofCluster } from "../../../components/shared/run/ofCluster";
 import type { Settings } from "../../../config/sections/settings";
 import type { AppInCode } from "../model/inCode";
-import { ofCluster } from "../../../components/shared/run/ofCluster";
+import { resolvedAppsOf, withResolvedApps } from "../model/resolved";
 
 /** The applications of a cluster that are not in its stack file. The list is complete after `allDeclared`. */
 export const appsInCodeOf: (settings: Pick<Settings, "gateway">) => AppInCode[] = ofCluster(

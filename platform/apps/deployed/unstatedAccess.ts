@@ -1,7 +1,7 @@
-import type { ResolvedApp } from "../model/app";
 import { portText, publishedPortsOf } from "../../../config/model/network/ports";
-import { appProblem } from "../checks/appEntries";
 import type { Problem } from "../../../config/problems/problem";
+import { appProblem } from "../checks/appEntries";
+import type { ResolvedApp } from "../model/app";
 
 /** For a run that moves the entry to a VPS. At home, the router decided who reaches an application without `access`. */
 export const unstatedAccess = (apps: readonly ResolvedApp[]): readonly Problem[] =>

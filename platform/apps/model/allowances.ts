@@ -1,9 +1,9 @@
-import type { App } from "./app";
-import { hcloudStorageClass } from "../../../config/model/storage/volumeClasses";
-import { type Allowance, exactRoom } from "../../../config/model/storage/allowances";
-import type { Settings } from "../../../config/sections/settings";
-import { appsIn } from "./resolved";
 import { platformAllowances } from "../../../config/model/cluster/clusterAllowances";
+import { type Allowance, exactRoom } from "../../../config/model/storage/allowances";
+import { hcloudStorageClass } from "../../../config/model/storage/volumeClasses";
+import type { Settings } from "../../../config/sections/settings";
+import type { App } from "./app";
+import { appsIn } from "./resolved";
 
 export function appAllowances(app: Pick<App, "name" | "site" | "volumes">): readonly Allowance[] {
   const sizesGiB = Object.values(app.volumes);

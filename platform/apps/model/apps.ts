@@ -1,6 +1,6 @@
+import type { AppSettings } from "../section";
 import type { App } from "./app";
 import { type ClusterFacts, missingKeys, resolveApp, withOnlySite } from "./resolve";
-import type { AppSettings } from "../section";
 import { queueProxy, scalesToZero } from "./scaleToZero";
 
 export type { App };

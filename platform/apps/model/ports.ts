@@ -1,6 +1,6 @@
-import type { AppSettings } from "../section";
-import type { AppExtension } from "../../../config/model/plans/plan";
 import type { PathRoute } from "../../../config/model/network/ports";
+import type { AppExtension } from "../../../config/model/plans/plan";
+import type { AppSettings } from "../section";
 
 /** The entries of `routes`, the longest path first. */
 export const pathRoutesOf = ({ routes = {} }: Pick<AppSettings, "routes">): readonly PathRoute[] =>

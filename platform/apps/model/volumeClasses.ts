@@ -1,5 +1,3 @@
-import type { App } from "./app";
-import type { Site } from "../../../config/sections/settings";
 import {
   type Cluster,
   machineStorageClass,
@@ -7,6 +5,8 @@ import {
   volumeClassOf,
   volumeNodesAtHome,
 } from "../../../config/model/storage/volumeClasses";
+import type { Site } from "../../../config/sections/settings";
+import type { App } from "./app";
 
 /** The existing machine that has the volumes of an application; undefined if they are elsewhere. */
 export function machineOfApp(
