@@ -26,8 +26,8 @@ import { gvisorRuntime } from "./services/gvisorRuntime";
 import { HetznerAllowances } from "./services/hetznerAllowances";
 import { sharedGateway } from "./services/sharedGateway";
 
-// A component inherits only the transformations that exist at its creation. The constructor is too late for a
-// component of the owner that contains the cluster.
+// A component inherits only the transformations that exist at its creation, so the constructor is too late for an
+// owner's component that contains the cluster. An ES module loads this file before it creates such a component.
 transformKubernetesResources();
 
 /** A node in the stack output `nodes`. */

@@ -49,6 +49,8 @@ import { backupBuckets } from "./storage/backupBuckets";
 import { hetznerVolumes } from "./storage/hetznerVolumes";
 import { localPathSize } from "./storage/localPathSize";
 import { shares } from "./storage/shares";
+import { clientNetworks } from "./network/clientNetworks";
+import { machineRoom } from "./storage/machineRoom";
 
 const inOrder: readonly Check[] = [
   siteSettings,
@@ -97,7 +99,9 @@ const inOrder: readonly Check[] = [
   vault,
   externalVault,
   inference,
+  clientNetworks,
   shares,
+  machineRoom,
   hetznerVolumes,
   ownNames,
   backupBuckets,

@@ -1,6 +1,5 @@
 import { homeSiteOf } from "../../config/sections/absentKeys";
 import { hostOf } from "../apps/model/external";
-import { contains, isNetwork, networkOf } from "../../base/cidr";
 import { destinationsOf } from "../../config/model/network/destinations";
 import { changesFix, placeholder, removalFix, settingFix } from "../../config/problems/fix";
 import {
@@ -12,7 +11,6 @@ import { topologyOf } from "../../config/model/nodes/topology";
 import { managedZones } from "../../config/model/dns/managedZones";
 import { isWithin } from "../../config/sections/values/dnsNames";
 import { formatValue, type Problem } from "../../config/problems/problem";
-import { loopbackNetworks, privateNetworks } from "../../base/specialNetworks";
 import { appProblem, appsOf } from "../apps/checks/appEntries";
 import type { AppEntry } from "../apps/model/validEntries";
 import { privateNameMessage } from "../../config/checks/dns/privateNames";
@@ -25,22 +23,6 @@ import { lanEdit } from "../apps/checks/lanAddress";
 
 /** The limit of Let's Encrypt. */
 const maximumCertificateNames = 100;
-
-function clientNetworks(settings: PartialSettings): readonly Problem[] {
-  // The lab's home LAN is on loopback.
-  const allowed = [...privateNetworks, ...loopbackNetworks];
-  return (homeSiteOf(settings)?.clientCidrs ?? []).flatMap((cidr, index): Problem[] => {
-    if (cidr === undefined) return [];
-    const path = `sites.home.clientCidrs[${index}]`;
-    if (!allowed.some((network) => contains(network.cidr, cidr))) {
-      const message = `expected a private network, got ${formatValue(cidr)}; 'access: home' admits no client from the internet`;
-      return [{ path, message, ...settingFix(path, placeholder("home network")) }];
-    }
-    if (isNetwork(cidr)) return [];
-    const message = `expected a network without host bits, got ${formatValue(cidr)}`;
-    return [{ path, message, ...settingFix(path, networkOf(cidr)) }];
-  });
-}
 
 function placeOf({ path, app }: AppEntry, settings: PartialSettings): readonly Problem[] {
   const refuse = (reason: string, edit: string): readonly Problem[] => [
@@ -134,7 +116,6 @@ export const homeAccess: Check = (settings) => {
   const all = appsOf(settings);
   const entries = all.filter(({ app }) => isHomeOnly(app));
   return [
-    ...clientNetworks(settings),
     ...entries.flatMap((entry) => {
       const misplaced = placeOf(entry, settings);
       return misplaced.length > 0 ? misplaced : certificateOf(entry, settings);

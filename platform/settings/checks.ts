@@ -34,8 +34,13 @@ import { appVpn } from "../apps/checks/vpn";
 import { homeAccess } from "../homeAccess/check";
 import { smtp } from "../mail/check";
 import { mailFromVps } from "../mail/mailFromVps";
+import { clientNetworks } from "../../config/checks/network/clientNetworks";
+import { machineRoom } from "../../config/checks/storage/machineRoom";
 
-/** The checks of the platform's sections. Each list runs after the check of the core that is its key. */
+/**
+ * The checks of the platform's sections. Each list runs after the check of the core that is its key.
+ * None may find a problem in settings without such a section: a cluster then runs only the checks of the core.
+ */
 export const platformChecks: ReadonlyMap<Check, readonly Check[]> = new Map([
   [externalVault, [appSecretFiles]],
   [
@@ -49,12 +54,11 @@ export const platformChecks: ReadonlyMap<Check, readonly Check[]> = new Map([
       unreadKeys,
       appSites,
       appHostnames,
-      homeAccess,
-      appNames,
-      appPorts,
     ],
   ],
-  [shares, [appServices, appShares, appMounts, appLimits, appAttachments, machineVolumes]],
+  [clientNetworks, [homeAccess, appNames, appPorts]],
+  [shares, [appServices, appShares, appMounts, appLimits, appAttachments]],
+  [machineRoom, [machineVolumes]],
   [hetznerVolumes, [appExtensions, externalApps, stoppedApps, smtp]],
   [
     ownNames,

@@ -4,7 +4,6 @@ import type { ClusterPlatform } from "../../components/shared/run/platform";
 import { ConfigError, formatProblem } from "../../config/problems/configError";
 import { warn } from "../../config/problems/wording";
 import type { Settings } from "../../config/sections/settings";
-import { closedAccessWarnings } from "../../migrations/platform/openAccess";
 import { completeAppsOf } from "../apps/checks/appEntries";
 import { appsInState } from "../apps/components/deployedApps";
 import { dumpErrors, dumpErrorsAtStart, guardNodeUpdate } from "../apps/components/dumpGuard";
@@ -16,6 +15,7 @@ import { featureListOf } from "../apps/model/inCode";
 import { appsIn } from "../apps/model/resolved";
 import { backupKeyProblems } from "../backups/components/keyRotation";
 import { platformWith } from "../settings/validate";
+import { closedAppAccessWarnings } from "../../migrations/platform/openAccess";
 
 async function rejectDataLoss(settings: Settings, resources: JsonObject): Promise<void> {
   // `guardApps` prints the details, but may hold back only the applications.
@@ -32,7 +32,7 @@ async function rejectDataLoss(settings: Settings, resources: JsonObject): Promis
 }
 
 const changeWarnings = (settings: Settings, resources: JsonObject): readonly string[] => [
-  ...closedAccessWarnings(settings, resources),
+  ...closedAppAccessWarnings(settings, resources),
   ...(settings.features ?? []).flatMap(
     ({ key, own }) => featureListOf(settings)[key]?.consequences?.(own, settings, resources) ?? [],
   ),

@@ -7,7 +7,7 @@ import { validate } from "../../platform/settings/validate";
 import { features } from "../../platform/features";
 import { appClient, appLoginsOf } from "../../platform/features/login/clients";
 import type { LoginSettings } from "../../platform/features/login/schema";
-import { closedAccessWarnings } from "../../migrations/platform/openAccess";
+import { closedAccessWarnings } from "../../migrations/state/openAccess";
 import { packViolations } from "../features/packViolations";
 import { exampleInput } from "../support/examples";
 import { recordStack, type Sections } from "../support/featureExamples";
@@ -15,6 +15,7 @@ import { settingsWith } from "../support/plannedFeatures";
 import { entries, login, nodes, sharedStorage, smallest } from "../support/readyMade";
 import { recordApps } from "../support/recordApps";
 import { recordedText } from "../support/recordedState";
+import { closedAppAccessWarnings } from "../../migrations/platform/openAccess";
 
 /* What each identity is denied by default, what it keeps, and what the plan says about the difference. */
 
@@ -197,6 +198,7 @@ describe("the plan of an update", () => {
     );
     return [
       ...closedAccessWarnings(settings, state),
+      ...closedAppAccessWarnings(settings, state),
       ...(settings.features ?? []).flatMap(
         ({ key, own }) => features[key]?.consequences?.(own, settings, state) ?? [],
       ),
@@ -240,7 +242,7 @@ describe("the plan of an update", () => {
   ])("names what the users of %s lose, only once", async (use, spec, text) => {
     const settings = stackWith({ apps: [{ use, hostname: "app.example.org" }] });
     const warningsFor = (outputs: Json = null) =>
-      closedAccessWarnings(settings, { "hybrid:app:App$apps/v1:Deployment::a": { outputs } });
+      closedAppAccessWarnings(settings, { "hybrid:app:App$apps/v1:Deployment::a": { outputs } });
     expect(warningsFor({ metadata: { namespace: use }, spec })).toEqual([
       expect.stringContaining(text),
     ]);

@@ -32,7 +32,7 @@ describe("the tables of rules", () => {
 
   it.each(["", "| stale |\n\n"])("replace %j by the rules of their subject", (old) => {
     const rule = { name: "own-rule", enforcementLevel: "advisory", description: "A | B." };
-    write("features/own/rules.ts", `exports.default = ${JSON.stringify([rule])};`);
+    write("platform/features/own/rules.ts", `exports.default = ${JSON.stringify([rule])};`);
     const sections = subjects.map((subject) => `${markerOf(subject)}\n\n${old}After.\n\n`);
     write(rulePage, `Before.\n\n${sections.join("")}| other |\n`);
     const page = withRuleTables({ own: {}, without: {} } as unknown as Features, directory)

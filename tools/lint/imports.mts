@@ -130,6 +130,11 @@ const sharedOrder = words(
   "run kubernetes overrides helm workloads keys certificates uploads gateway routing",
 );
 
+/** The same for the folders of `base/`, of TalosNode and of HybridCluster. */
+const baseOrder = words(". secrets kubernetes/kinds kubernetes pulumi http render");
+const nodeOrder = words("machineConfig gate machines");
+const clusterOrder = words("services deletions guards protection members etcdSnapshots");
+
 /** The layers of `cli/`. Each may import those before it. Its other files are above them all. */
 const cliOrder = words("base stack backups health deploy commands commandLine schema");
 
@@ -147,6 +152,9 @@ const inOrder =
 
 const configFolder = (file: string): string | undefined =>
   file.startsWith("config/") ? path.dirname(file) : undefined;
+
+const baseFolder = (file: string): string | undefined =>
+  file.startsWith("base/") ? path.relative("base", path.dirname(file)) || "." : undefined;
 
 const configStages: Rule = (imported) =>
   imported.isType ? undefined : inOrder(configOrder, configFolder)(imported);
@@ -174,7 +182,7 @@ const componentFolders: Rule = ({ from, to }) => {
 
 const onlyTheClusterValidates: Rule = ({ from, to, isType }) =>
   !isType &&
-  /^components\/(galeraDns|gpuInference|vault)\//.test(from) &&
+  /^components\/(galeraDns|gpuInference|vault|shared(?!\/run\/platform\.))\//.test(from) &&
   /^config\/(validate|settingsInCode|checks\/index)\.|^components\/hybridCluster\/(?!inCluster\.)/.test(
     to,
   )
@@ -193,6 +201,18 @@ const modelCreatesNothing: Rule = ({ from, to }) => {
     ? "Only the platform's folders components/ and stages/, and a feature's component.ts, may import a component."
     : undefined;
 };
+
+/** The stages of each subject in `platform/`, as in `config/`. Each may import the code of those before it, and all types. */
+const platformOrder = words("model checks deployed components stages");
+
+function platformStage(file: string): string | undefined {
+  if (/^platform\/(readyMade\/|apps\/images\/|\w+\/(section|model)\.ts)/.test(file)) return "model";
+  const stage = /^platform\/(?:(?!features)\w+\/)?(\w+)\//.exec(file)?.[1] ?? "";
+  return platformOrder.includes(stage) ? stage : undefined;
+}
+
+const platformStages: Rule = (imported) =>
+  imported.isType ? undefined : inOrder(platformOrder, platformStage)(imported);
 
 const featuresAreHandedDown: Rule = ({ from, to }) => {
   if (!to.startsWith("platform/features/") || isTest(from)) return undefined;
@@ -239,11 +259,15 @@ const rules: readonly Rule[] = [
   layersPointDown,
   onlyTestSupport,
   coreKnowsNoPlatform,
+  inOrder(baseOrder, baseFolder),
   configStages,
   componentFolders,
   inOrder(sharedOrder, (file) => folderBelow("components/shared", file)),
+  inOrder(nodeOrder, (file) => folderBelow("components/talosNode", file)),
+  inOrder(clusterOrder, (file) => folderBelow("components/hybridCluster", file)),
   onlyTheClusterValidates,
   modelCreatesNothing,
+  platformStages,
   featuresAreHandedDown,
   inOrder(cliOrder, (file) => folderBelow("cli", file)),
   commandsStandAlone,

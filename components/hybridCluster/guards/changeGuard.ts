@@ -123,7 +123,7 @@ function startCheck(guard: Guard, settings: Settings): Promise<FixedSettings> {
 }
 
 /**
- * Applies the refusals of `config/sections/changeRules.ts` before a `guarded` resource changes.
+ * Applies the refusals of the change rules, those of the core and of the platform, before a `guarded` resource changes.
  *
  * @param components the names of the cluster's own
  */

@@ -26,6 +26,7 @@ import { replacedNode } from "../../run/replaceRun";
 import type { Settings } from "../../sections/settings";
 import { deployedResources, protectedUrns } from "../../../base/pulumi/stackState";
 import { withReferences } from "../../problems/references";
+import { closedAccessWarnings } from "../../../migrations/state/openAccess";
 
 /** The settings and nodes in the state of this stack. */
 export const deployedStack: () => Promise<Required<DeployedStack>> = ofRun(() =>
@@ -82,6 +83,7 @@ export async function checkedFixedSettings(
     ...switchedOffNotes(settings, resources),
     ...backupWarnings(settings, resources),
     ...exposedKeyWarnings(resources),
+    ...closedAccessWarnings(settings, resources),
     ...(platform?.changeWarnings(settings, resources) ?? []),
   ];
   for (const warning of warnings) await warn(warning);

@@ -1,7 +1,7 @@
 import { editFix } from "../../../config/problems/fix";
 import { featureClaimsOf } from "../../settings/claims";
 import { sum } from "../../../base/sum";
-import { hasVendor, isUntainted, isVm } from "../../../config/model/nodes/topology";
+import { hasVendor, isUntainted } from "../../../config/model/nodes/topology";
 import {
   machineStorageClass,
   machinesWithVolumes,
@@ -16,6 +16,7 @@ import {
   homeNodesOf,
   type PartialSettings,
 } from "../../../config/checks/common/check";
+import { machineRoom } from "../../../config/checks/storage/machineRoom";
 
 const appsWithVolumes = (settings: PartialSettings) =>
   completeAppsOf(settings).filter(
@@ -43,24 +44,6 @@ function placementProblems(settings: PartialSettings): readonly Problem[] {
       "expected none on a machine of your own, got some; datastores belong to Proxmox";
     return appProblem(path, "datastores", message, "remove 'datastores'");
   });
-}
-
-/** Pods at home need some place for volumes. */
-function missingVolumes(settings: PartialSettings): readonly Problem[] {
-  const workers = homeNodesOf(settings).filter(({ node }) => isUntainted(node));
-  const [first] = workers;
-  if (first === undefined || workers.some(({ node }) => isVm(node) || volumesGiBOf(node) > 0))
-    return [];
-  const path = `${first.path}.machine.volumesGiB`;
-  const message = "is missing, expected a size, because no other node at home has room for volumes";
-  return [
-    {
-      path,
-      message,
-      cause: "missing",
-      ...editFix(`set hybrid:${path}, or add 'dataDisk' beside it`),
-    },
-  ];
 }
 
 /** No size is enforced, so one volume can fill the partition of all. */
@@ -99,9 +82,10 @@ function sizeWarnings(settings: PartialSettings): readonly Problem[] {
   });
 }
 
-/** Checks the volumes of a stack with existing machines. */
+/** Checks the volumes of applications and features on existing machines. */
 export const machineVolumes: Check = (settings) => {
   if (!hasValidRoles(settings) || !hasVendor(settings, "nobody")) return [];
-  const missing = missingVolumes(settings);
-  return missing.length > 0 ? missing : [...placementProblems(settings), ...sizeWarnings(settings)];
+  // Without any room, the problem of the core is the cause.
+  if (machineRoom(settings).length > 0) return [];
+  return [...placementProblems(settings), ...sizeWarnings(settings)];
 };

@@ -58,7 +58,7 @@ it("--help loads no package but commander, and nothing of the schema", () => {
   expect([status, loaded.includes("cli/commands/secret/definition.ts")]).toEqual([0, true]);
   // The compiler loads for a source that has changed. The shortcuts read the version of the SDK.
   const heavy =
-    /node_modules\/(?!commander|@swc|@pulumi\/pulumi\/package\.json)|^(components|features)\/|schema/i;
+    /node_modules\/(?!commander|@swc|@pulumi\/pulumi\/package\.json)|^(components|platform)\/|schema/i;
   expect(loaded.filter((file) => heavy.test(file))).toEqual([]);
 });
 

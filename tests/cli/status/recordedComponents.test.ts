@@ -6,7 +6,7 @@ import { closeFakes, deployedProject, FakeCluster } from "../../support/fakeClus
 import { runHybrid } from "../../support/runHybrid";
 import { asOfNow, componentFindings, type StatusRecord } from "../../support/statusRecords";
 
-/* The whole command against what real etcd, Galera, OpenBao and kubelets left in drills/life/componentStatus. */
+/* The whole command against what real etcd, Galera, OpenBao and kubelets left in tests/drills/life/componentStatus. */
 
 const recordOf = (name: string): unknown =>
   JSON.parse(readFileSync(path.join(__dirname, "recorded", "components", `${name}.json`), "utf8"));

@@ -69,7 +69,7 @@ describe("requests between features", () => {
   it("fail if they never settle", () => {
     const all = { ...features, store: forwardingTo("store") };
     expect(() => summaries(all, { store: {}, door: {} })).toThrow(
-      "features/store: its requests change with their own effects",
+      "platform/features/store: its requests change with their own effects",
     );
   });
 });

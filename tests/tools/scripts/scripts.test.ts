@@ -12,7 +12,7 @@ import { type Dialect, type Script, scriptsIn } from "./renderedScripts";
 import { stacks } from "./stacks";
 
 const folders =
-  "catalog cli components config docs drills examples features lab policies simulation tests tools";
+  "base catalog cli components config docs examples lab platform policies simulation tests tools";
 const files = folders
   .split(" ")
   .flatMap((folder) =>
@@ -23,8 +23,8 @@ const files = folders
   .filter((file) => !file.includes("/node_modules/"));
 
 const isProduct = (file: string): boolean =>
-  /^(catalog|cli|components|config|features)\//.test(file) &&
-  !/\/(tests|drill|lab)(\/|\.ts$)/.test(file);
+  /^(base|catalog|cli|components|config|platform)\//.test(file) &&
+  !/\/(tests|lab)(\/|\.ts$)/.test(file);
 
 /** A script without `#!` or a directive is sourced by bash. */
 function scriptFileOf(file: string): ScriptFile {
@@ -63,7 +63,7 @@ describe("the scripts of pods and commands", () => {
       );
     }
     const sources = files.filter(
-      (file) => /^(cli|features)\/.*\.ts$/.test(file) && isProduct(file),
+      (file) => /^(cli|platform\/features)\/.*\.ts$/.test(file) && isProduct(file),
     );
     scripts.push(...sources.flatMap(scriptsOfSource));
     // A hook creates its Job.
