@@ -131,7 +131,9 @@ it("reads every package.json, go.mod and pipeline", () => {
   expect(files).toEqual(
     expect.arrayContaining(["tools/go/helm/go.mod", ".github/workflows/change.yml"]),
   );
-  expect(files.filter((file) => !file.startsWith("tests/") && !hasManager(file))).toEqual([]);
+  expect(files.filter((file) => !/^tests\/(?!drills\/)/.test(file) && !hasManager(file))).toEqual(
+    [],
+  );
 });
 
 it("updates every Go module that a tool is built from", () => {

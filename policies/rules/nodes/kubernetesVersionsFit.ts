@@ -2,7 +2,7 @@ import { tagOf } from "../../read/images";
 import { programMachines } from "../../read/programMachines";
 import { type Program, programRule } from "../../engine/rule";
 import { resourceType } from "../../../base/pulumi/resourceTypes";
-import { collectUnknowns, known } from "../../engine/unknown";
+import { collectUnknowns } from "../../engine/unknown";
 import { formatJson, textOrEmpty, toText, valueAt } from "../../../base/values";
 import { parseVersion } from "../../../base/versions";
 import {
@@ -29,9 +29,9 @@ const minorsIn = (versions: readonly string[]): readonly number[] =>
 
 const minorsOfAnyTalos = minorsIn(supportedVersions.flatMap(({ kubernetes }) => kubernetes));
 
-/** The minor versions of Kubernetes that the cluster's Talos supports; none if its version is unknown. */
+/** The minor versions of Kubernetes that the cluster's Talos supports; none for a Talos that the catalogue lacks. */
 function minorsOfTalos(program: Program): readonly number[] {
-  const talos = known(() => clusterSetting(program, "talosVersion"))?.value;
+  const talos = clusterSetting(program, "talosVersion");
   return minorsIn(talosReleaseOf(textOrEmpty(talos))?.kubernetes ?? []);
 }
 

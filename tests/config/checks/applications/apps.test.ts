@@ -1,6 +1,6 @@
 import { homeAppMemory } from "../../../../config/checks/sizing/homeMemory";
 import { listenerHostnames } from "../../../../config/model/network/gatewayListeners";
-import { validate } from "../../../../platform/settings/validate";
+import { platformWith, validate } from "../../../../platform/settings/validate";
 import { settings, settingsInput } from "../../../support/settings";
 
 const blog = {
@@ -197,6 +197,7 @@ describe("applications in the stack file", () => {
     ({ fits, ...size }) => {
       const worker = { site: "home", role: "worker", memoryMiB: 8_192 } as const;
       const problems = homeAppMemory({
+        appReader: platformWith().appReader,
         nodes: [{ site: "vps", role: "controlplane" }, worker, worker],
         apps: [{ ...blog, ...size, site: "home" }],
       });
