@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import "../../../api";
 import { guardNodeUpdate } from "../../../platform/apps/components/dumpGuard";
 import { GateHooks } from "../../../components/talosNode/gate/gateHooks";
 import { setMocks } from "../../../components/shared/run/mocks";
