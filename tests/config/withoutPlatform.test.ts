@@ -26,5 +26,6 @@ const cases: readonly Case[] = [
 it.each(cases)("the core alone rejects %s, as it does with the platform", (_condition, input) => {
   const result = validateWith(noPlatform, input);
   expect(result.problems).not.toEqual([]);
-  expect(result).toEqual(validate(input));
+  // A finding can have a function.
+  expect(JSON.stringify(result)).toBe(JSON.stringify(validate(input)));
 });

@@ -135,7 +135,6 @@ describeRule(kubernetesVersionsFit, {
     })),
     { of: "the oldest Kubernetes of Talos 1.13", resources: [versioned("v1.31.0", "v1.13.9")] },
     { of: "the oldest Kubernetes of Talos 1.14", resources: [versioned("v1.33.0", "v1.14.0")] },
-    { of: "an unknown Talos", resources: [versioned("v1.31.0", unknown)] },
     { of: "no cluster", resources: [] },
   ],
   reports: [
@@ -169,6 +168,7 @@ describeRule(kubernetesVersionsFit, {
   ],
   leavesUnchecked: [
     { of: "an unknown version", resources: [versioned(unknown)] },
+    { of: "an unknown Talos", resources: [versioned("v1.31.0", unknown)] },
     { of: "an unknown patch", resources: [versioned("v1.36.3"), configuration("a", [unknown])] },
   ],
 });
