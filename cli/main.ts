@@ -6,7 +6,7 @@ import { thisMachine } from "./base/machine";
 import { nodeAdvisory } from "./base/tools/nodeAdvisory";
 import { commands } from "./commandLine/commands";
 import { runCommandLine } from "./commandLine/runCommandLine";
-import { completeWord } from "./commands/completion/definition";
+import { completeWord } from "./commands/completion/completeWord";
 
 /* The command `hybrid`: docs/reference/commands.md. */
 

@@ -4,7 +4,7 @@ import { charts } from "../../catalog";
 import { defaultVersions, images, vaultImages } from "../../catalog/images";
 import { nodeAdvisory } from "../../cli/base/tools/nodeAdvisory";
 import { toolOf } from "../../cli/base/tools/recipes";
-import { completeWord } from "../../cli/commands/completion/definition";
+import { completeWord } from "../../cli/commands/completion/completeWord";
 import { type JsonObject, textAt } from "../../base/json";
 import { packageDirectory } from "../../base/root";
 import { isOlder, tagOf } from "../../base/versions";

@@ -1,8 +1,5 @@
 import { defineCommand } from "../../stack/command";
 
-/** The first word with which a shell asks for the candidates of the other words. */
-export const completeWord = "__complete";
-
 export const completionCommand = defineCommand({
   name: "completion",
   summary: "print the script that completes commands and names in bash, zsh or fish",

@@ -1,6 +1,6 @@
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";
-import { completeWord } from "./definition";
+import { completeWord } from "./completeWord";
 
 /*
  * Each script passes the words up to the cursor to the typed command, and reads `<candidate>\t<description>` lines, or

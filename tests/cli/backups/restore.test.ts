@@ -4,10 +4,8 @@ import { selectBackup } from "../../../cli/backups/data/selection";
 import { Workloads } from "../../../cli/backups/data/workloads";
 import { appVolumes } from "../../../cli/backups/volumes/volumes";
 import { choose } from "../../../cli/commands/app/backup/choice";
-import {
-  type AppRestoreOptions as Options,
-  run,
-} from "../../../cli/commands/app/backup/restoreApp";
+import { run } from "../../../cli/commands/app/backup/restoreApp";
+import type { AppRestoreOptions as Options } from "../../../cli/commands/app/backup/restoreOptions";
 import { Application } from "../../../cli/stack/cluster/application";
 import { extended } from "../../../cli/stack/context";
 import * as scripts from "../../../platform/apps/components/backupScripts";

@@ -30,18 +30,7 @@ import { CopyLock } from "../copy/lock";
 import { withStack } from "../copy/undo";
 import { choose, type RestoreChoice } from "./choice";
 import { restoreParts } from "./restoreParts";
-
-export interface AppRestoreOptions {
-  readonly at: string | undefined;
-  readonly all: boolean;
-  readonly only: readonly string[];
-  readonly volume: string | undefined;
-  readonly replace: boolean;
-  readonly stack?: string | undefined;
-  readonly list?: string | undefined;
-  readonly download?: string | undefined;
-  readonly to?: string | undefined;
-}
+import type { AppRestoreOptions } from "./restoreOptions";
 
 /** @throws Error to cancel */
 async function confirmsReplacement(terminal: Terminal): Promise<boolean> {

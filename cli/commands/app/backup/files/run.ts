@@ -18,7 +18,7 @@ import { extended } from "../../../../stack/context";
 import type { Chunks } from "../../copy/streams";
 import { mountPathOf, podSpecOf } from "../../deployedApp";
 import { shownBackup } from "../choice";
-import type { AppRestoreOptions } from "../restoreApp";
+import type { AppRestoreOptions } from "../restoreOptions";
 import { withReader } from "./reader";
 import { branchesOf, entriesOf, isWithin, type SnapshotEntry, volumeBranch } from "./tree";
 import { Unpacker } from "./unpack";
