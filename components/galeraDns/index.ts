@@ -39,13 +39,14 @@ export class GaleraDns extends pulumi.ComponentResource {
    */
   public constructor(name: string, args: InCluster, opts?: pulumi.ComponentResourceOptions) {
     const cluster = clusterOf("GaleraDns", args);
+    const plans = planZones(cluster.settings.dns);
+    const zoneNames = plans.map((plan) => plan.name);
     const joined = joinCluster({ type: "GaleraDns", name }, cluster, opts);
-    super("hybrid:dns:GaleraDns", name, { zoneNames: zoneNamesOf(cluster) }, joined);
+    super("hybrid:dns:GaleraDns", name, { zoneNames }, joined);
     const backupKeys = orRefuse(() => requireZonesAndKeys(cluster));
     const dependsOn = dependenciesOf(args);
     const { settings, auth: credentials, nodes } = cluster;
     const { dns } = settings;
-    const plans = planZones(dns);
     const addressOf = (node: string): pulumi.Output<string> => nodeAddress(nodes, node, this);
 
     // The database, and the name servers that answer from it.
@@ -80,7 +81,7 @@ export class GaleraDns extends pulumi.ComponentResource {
     installChart(
       `${name}-external-dns`,
       charts.externalDns,
-      externalDnsValues(dns.externalDns, zoneNamesOf(cluster), apiKeyHash, placement),
+      externalDnsValues(dns.externalDns, zoneNames, apiKeyHash, placement),
       // ExternalDNS cannot create zones, only records.
       { parent: this, dependsOn: [...api, ...zones] },
     );
@@ -99,9 +100,6 @@ export class GaleraDns extends pulumi.ComponentResource {
     });
   }
 }
-
-const zoneNamesOf = ({ settings }: HybridCluster): readonly string[] =>
-  planZones(settings.dns).map((plan) => plan.name);
 
 /** @returns the keys of the bucket, if backups are configured */
 function requireZonesAndKeys(cluster: HybridCluster): BackupKeys | undefined {
