@@ -10,9 +10,8 @@ import { dumpErrors, dumpErrorsAtStart, guardNodeUpdate } from "../apps/componen
 import { guardAppData } from "../apps/components/guard";
 import { volumeProblems } from "../apps/deployed/changes";
 import { unstatedAccess } from "../apps/deployed/unstatedAccess";
-import { appAllowances } from "../apps/model/allowances";
+import { allowancesOf } from "../apps/model/allowances";
 import { featureListOf } from "../apps/model/inCode";
-import { appsIn } from "../apps/model/resolved";
 import { backupKeyProblems } from "../backups/components/keyRotation";
 import { platformWith } from "../settings/validate";
 import { closedAppAccessWarnings } from "../../migrations/platform/openAccess";
@@ -41,7 +40,7 @@ const changeWarnings = (settings: Settings, resources: JsonObject): readonly str
 /** What a HybridCluster gets from the platform, if its settings or its state have applications or features. */
 export const clusterPlatform: ClusterPlatform = {
   validation: (validated) => platformWith(validated && featureListOf(validated)),
-  allowances: (settings) => appsIn(settings).flatMap(appAllowances),
+  allowances: allowancesOf,
   unstatedAccess: (settings) => unstatedAccess(completeAppsOf(settings)),
   changeWarnings,
   rejectDataLoss,

@@ -50,8 +50,7 @@ export class HetznerAllowances extends pulumi.ComponentResource {
     super(resourceType.hetznerAllowances, name, { classes }, opts);
     this.#name = name;
     this.#allowances = [
-      ...(platformOfSettings(settings)?.allowances(settings) ?? []),
-      ...platformAllowances(settings),
+      ...(platformOfSettings(settings)?.allowances(settings) ?? platformAllowances(settings)),
     ];
 
     const listed = this.#allowances.filter(({ source }) => source !== "application");

@@ -16,7 +16,7 @@ import { type ClusterSettings, isValidated } from "../../../config/settingsInCod
 export interface ClusterPlatform extends PlatformChanges {
   /** @param validated settings that keep the features with which they were validated */
   validation(validated?: Settings): Platform;
-  /** The allowances of volumes that the applications of the settings need. */
+  /** All allowances of volumes of the settings, with those of their applications. */
   allowances(settings: Settings): readonly Allowance[];
   /** @throws RunError if the settings would lose a volume or the backups of the state's applications */
   rejectDataLoss(settings: Settings, resources: JsonObject): Promise<void>;
