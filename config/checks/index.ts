@@ -23,6 +23,7 @@ import { ownDiscovery } from "./network/ownDiscovery";
 import { privateServers } from "./network/privateServers";
 import { publicAddresses } from "./network/publicAddresses";
 import { publishedPorts } from "./network/publishedPorts";
+import { addedWorkers } from "./nodes/addedWorkers";
 import { bootablePatches } from "./nodes/bootablePatches";
 import { apiEndpointNode, controlPlanes, hostMajority, workloadNodes } from "./nodes/controlPlanes";
 import { extensions } from "./nodes/extensions";
@@ -53,6 +54,7 @@ import { clientNetworks } from "./network/clientNetworks";
 import { machineRoom } from "./storage/machineRoom";
 
 const inOrder: readonly Check[] = [
+  addedWorkers,
   siteSettings,
   versions,
   timeouts,

@@ -416,6 +416,8 @@ export type CoreSettings = z.infer<typeof coreSchema>;
 export type Settings = CoreSettings & {
   /** The plans of the enabled features, each after those that it needs. Absent if none is enabled. */
   readonly features?: readonly PlannedFeature[];
+  /** The workers that the program adds as TalosNodes. Only the checks and the commands have them: see `allNodes`. */
+  readonly addedWorkers?: CoreSettings["nodes"];
 };
 export type AppEntrySettings = Settings["apps"][number];
 export type NodeSettings = Settings["nodes"][number];

@@ -1,8 +1,7 @@
 import { checksWith } from "../../config/checks";
 import type { AppReader, Check } from "../../config/checks/common/check";
-import type { Judging } from "../../config/checks/common/judgeFindings";
 import type { Platform, Sections } from "../../config/platform";
-import { validateWith, type ValidationResult } from "../../config/validate";
+import { validateWith, type ValidationOptions, type ValidationResult } from "../../config/validate";
 import { appsOf, completeAppsOf } from "../apps/checks/appEntries";
 import { podsOfApps } from "../apps/checks/apps";
 import { withMarkedValues } from "../apps/checks/markedValues";
@@ -36,10 +35,10 @@ export const checks: readonly Check[] = checksWith({ checks: platformChecks, app
  * Validates the settings of a stack file against the schema and all checks.
  *
  * @param features default: the sections of features are invalid
- * @param judging default: a deployment of a new stack, with the exemptions of `input`
+ * @param options default: a deployment of a new stack, with the exemptions of `input`
  */
 export const validate = (
   input: Sections,
   features?: Features,
-  judging?: Judging,
-): ValidationResult => validateWith(platformWith(features), input, judging);
+  options?: ValidationOptions,
+): ValidationResult => validateWith(platformWith(features), input, options);

@@ -1,3 +1,4 @@
+import { allNodes } from "../../model/nodes/allNodes";
 import { isUntainted, topologyOf } from "../../model/nodes/topology";
 import type { Problem } from "../../problems/problem";
 import type {
@@ -16,6 +17,7 @@ export type PartialSettings = ValidParts<CoreSettings> &
   Pick<Settings, "features"> & {
     /** Set in the settings that a check gets. */
     readonly appReader?: AppReader;
+    readonly addedWorkers?: ValidParts<CoreSettings>["nodes"];
   };
 
 /** An application with its path in the stack file. */
@@ -62,9 +64,18 @@ export interface NodeAt<Node> {
   readonly node: ValidParts<Node>;
 }
 
-export function nodesOf({ nodes = [] }: PartialSettings): NodeAt<NodeSettings>[] {
-  return nodes.flatMap((node, index) => (node ? [{ path: `nodes[${index}]`, node }] : []));
+/** Every node that runs, the added workers included. */
+export function nodesOf(settings: PartialSettings): NodeAt<NodeSettings>[] {
+  return allNodes(settings).flatMap((node, index) =>
+    node ? [{ path: `nodes[${index}]`, node }] : [],
+  );
 }
+
+/** For a check of what follows `nodes` alone, such as a quorum. */
+export const withoutWorkers = (settings: PartialSettings): PartialSettings => ({
+  ...settings,
+  addedWorkers: [],
+});
 
 export function vpsNodesOf(settings: PartialSettings): NodeAt<VpsNodeSettings>[] {
   return nodesOf(settings).flatMap(({ path, node }) =>
@@ -86,14 +97,15 @@ export function hasValidRoles({ nodes }: PartialSettings): boolean {
 
 /** False only if it is certain that no node at home runs workloads. */
 export const runsWorkloadsAtHome = (settings: PartialSettings): boolean =>
-  !hasValidRoles(settings) || homeNodesOf(settings).some(({ node }) => isUntainted(node));
+  !hasValidRoles(settings) ||
+  homeNodesOf(withoutWorkers(settings)).some(({ node }) => isUntainted(node));
 
 /** The nodes that run Galera and Vault; none if a setting that selects them is invalid. */
 export function quorumNodesOf(
   settings: PartialSettings,
 ): readonly { readonly name: string; readonly site: string; readonly localPathGiB: number }[] {
   if (!hasValidRoles(settings)) return [];
-  const nodes = nodesOf(settings).flatMap(({ node }) => {
+  const nodes = nodesOf(withoutWorkers(settings)).flatMap(({ node }) => {
     const { name, site, localPathGiB } = node;
     if (name === undefined || site === undefined || localPathGiB === undefined) return [];
     return [{ ...node, name, site, localPathGiB }];

@@ -7,13 +7,14 @@ import {
   nodeNames,
   nodesOf,
   type PartialSettings,
+  withoutWorkers,
 } from "../common/check";
 
 /** More etcd members make writes slower. */
 const maximumCount = 7;
 
 const controlPlanesOf = (settings: PartialSettings) =>
-  nodesOf(settings).filter(({ node }) => node.role === "controlplane");
+  nodesOf(withoutWorkers(settings)).filter(({ node }) => node.role === "controlplane");
 
 const problem = (message: string, fix: Fix): Problem => ({ path: "nodes", message, ...fix });
 

@@ -9,7 +9,13 @@ import {
 } from "../../model/nodes/topology";
 import type { Problem } from "../../problems/problem";
 import type { Site } from "../../sections/settings";
-import { type Check, hasValidRoles, nodesOf, type PartialSettings } from "../common/check";
+import {
+  type Check,
+  hasValidRoles,
+  nodesOf,
+  type PartialSettings,
+  withoutWorkers,
+} from "../common/check";
 
 type Node = TopologyNode & { readonly path: string };
 
@@ -169,7 +175,10 @@ const hasPodsOnMembers = (settings: PartialSettings): boolean =>
  * `quorumMember` selects a single node.
  */
 export const quorumMembers: Check = (settings) => {
-  const nodes = nodesOf(settings).map(({ path, node }): Node => ({ ...node, path }));
+  const nodes = nodesOf(withoutWorkers(settings)).map(({ path, node }): Node => ({
+    ...node,
+    path,
+  }));
   const { core, quorum, alwaysOn, api } = topologyOf(settings);
   const isValid = hasValidRoles(settings) && nodes.every((node) => node.localPathGiB !== undefined);
   // Other checks report a core site without a control plane, or without a node for workloads.
