@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=config/stack.schema.json
 # The production cluster: two VPS in Hillsboro and three VMs at home. First edit the lines marked "yours".
 # docs/reference/configuration.md documents all keys.
-# docs/pulumi/plain-pulumi.md lists the commands that set the secrets.
+# docs/pulumi/deploy.md#plain-pulumi lists the commands that set the secrets.
 config:
   hybrid:cluster:
     name: hybrid

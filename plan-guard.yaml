@@ -1,4 +1,4 @@
-# Overrides of the plan guard. Each entry accepts the violation of one rule by one resource. See docs/pulumi/plan-guard.md.
+# Overrides of the plan guard. Each entry accepts the violation of one rule by one resource. See docs/pulumi/deploy.md#the-plan-guard.
 #
 # - `resource` is the URN of the resource, or the end of its URN from the type on.
 # - `expires` is the last valid day. Choose a near one. An expired entry accepts nothing.

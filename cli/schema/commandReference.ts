@@ -76,7 +76,7 @@ package of the same name.
 
 A command works in every folder of the project, and installs the tools that it needs. With \`--help\`, it prints all its examples. Without
 \`--stack\`, it uses the stack of \`PULUMI_STACK\` or \`pulumi stack select\`, or else the only stack file besides \`Pulumi.lab.yaml\`.
-With \`--stack lab\`, \`upgrade\`, \`replace-node\` and \`recover\` work on the [lab](../start/lab.md). The [passphrase](../operate/state-backup.md#the-passphrase) of the stack comes from
+With \`--stack lab\`, \`upgrade\`, \`replace-node\` and \`recover\` work on the [lab](../start/getting-started.md#the-lab). The [passphrase](../operate/backups.md#the-passphrase) of the stack comes from
 Pulumi's variables, from \`keys/<stack>.passphrase\` or from a question.`;
 
 /** The text of the reference. */

@@ -90,5 +90,5 @@ the changes that do more. A key that refers to another section also has the rule
 | rule | meaning |
 | --- | --- |
 | Node by node | \`hybrid up\` changes one node, or one pod of Galera, Vault or PowerDNS, at a time. It stops if that one does not become ready. |
-| By \`hybrid upgrade\` | Only [the upgrade command](../operate/upgrades.md) installs the change on running nodes. |
+| By \`hybrid upgrade\` | Only [the upgrade command](../operate/operations.md#upgrade-talos-and-kubernetes) installs the change on running nodes. |
 | Refused | The preview and \`hybrid up\` stop before they change a resource. They print the reason, the steps that make the change safely, and the command that restores the value. |`;

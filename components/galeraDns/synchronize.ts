@@ -58,7 +58,7 @@ export const hasFailed = (object: PowerDnsObject): boolean => syncStatus(object)
 
 const jobsPath = `/apis/batch/v1/namespaces/${dnsNamespace}/jobs`;
 const timeoutSeconds = 600;
-const runbook = "docs/runbooks/dns-zones.md#a-record-is-not-served";
+const runbook = "docs/runbooks/dns-database.md#a-record-is-not-served";
 const operatorLog = `kubectl -n ${dnsNamespace} logs deploy/powerdns-operator`;
 
 /** Its cause can have several lines, so the fix has a line of its own. */

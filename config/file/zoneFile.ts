@@ -156,7 +156,7 @@ class ZoneReader {
     } else if (!isRecordType(type)) {
       this.#reject(
         `expected one of the types ${recordTypes.join(", ")}, got ${formatValue(written)}`,
-        "write <name> [TTL] [IN] <type> <value>, or remove the record; kubectl can create other types (docs/applications/dns.md)",
+        "write <name> [TTL] [IN] <type> <value>, or remove the record; kubectl can create other types (docs/applications/host-names.md#dns-and-certificates)",
       );
     } else if (data.length === 0) {
       this.#reject(`expected a value after ${type}, got none`, "add the value");

@@ -29,6 +29,6 @@ export const certificatesSchema = z.strictObject({
   acme: acme
     .optional()
     .describe(
-      "Your own certificate authority, such as step-ca (docs/applications/dns.md). Default: Let's Encrypt.",
+      "Your own certificate authority, such as step-ca (docs/applications/host-names.md#dns-and-certificates). Default: Let's Encrypt.",
     ),
 });

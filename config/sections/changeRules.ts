@@ -43,7 +43,7 @@ const needsReplacement = (reason: string, furtherSteps = "") =>
   }) as const;
 
 const otherNode =
-  "prepare the removal of the node (docs/runbooks/replace-nodes.md#remove-a-node, steps 1 to 4), then give the node the new value and another name; a VM also needs another `vmId` and `address`";
+  "prepare the removal of the node (docs/runbooks/nodes.md#remove-a-node, steps 1 to 4), then give the node the new value and another name; a VM also needs another `vmId` and `address`";
 const otherCluster =
   "create another cluster, and move the data there (docs/runbooks/leave.md#export)";
 const largerLocalVolume =
@@ -51,7 +51,7 @@ const largerLocalVolume =
 
 const otherNetwork = refused(
   "Proxmox would move all running VMs at once, with their old addresses",
-  "move one VM at a time in Proxmox, then run `pulumi refresh --stack <stack>`; if the addresses change too, replace each VM (docs/runbooks/move-vms.md#another-bridge-or-vlan)",
+  "move one VM at a time in Proxmox, then run `pulumi refresh --stack <stack>`; if the addresses change too, replace each VM (docs/runbooks/nodes.md#another-bridge-or-vlan)",
 );
 const otherHost = {
   ...nodeByNode,
@@ -59,7 +59,7 @@ const otherHost = {
   refusal: {
     ...needsReplacement(
       "a VM and its local volumes stay on their host",
-      ", or migrate a VM without a GPU in Proxmox and run `pulumi refresh --stack <stack>`; for one VM after the other. Then move the local volumes (docs/runbooks/move-vms.md#another-proxmox-host)",
+      ", or migrate a VM without a GPU in Proxmox and run `pulumi refresh --stack <stack>`; for one VM after the other. Then move the local volumes (docs/runbooks/nodes.md#another-proxmox-host)",
     ).refusal,
     when: "a VM that HA does not manage",
   },
@@ -106,11 +106,11 @@ const restartsVault = {
 };
 const otherSeal = {
   ...inPlace,
-  note: "Without `formerUnseal`, the run can restart a pod. Restarted pods stay sealed until you migrate the seal (docs/runbooks/vault-keys.md#change-the-seal).",
+  note: "Without `formerUnseal`, the run can restart a pod. Restarted pods stay sealed until you migrate the seal (docs/runbooks/vault.md#change-the-seal).",
 };
 const otherEntries = {
   ...inPlace,
-  note: "The secrets stay in the old place. Those in the new one replace the Secrets, and missing keys for the models are generated again (docs/runbooks/external-vault.md).",
+  note: "The secrets stay in the old place. Those in the new one replace the Secrets, and missing keys for the models are generated again (docs/runbooks/vault.md#move-to-an-external-openbao).",
 } as const;
 const oldBackupsStay = { ...inPlace, note: "Existing backups stay in the old place." };
 const restartsModels = { ...inPlace, note: "Restarts the model server." };
@@ -201,7 +201,7 @@ const rules = {
   "sites.vps.extensions": upgrade,
   "sites.home.lanCidr": {
     ...nodeByNode,
-    note: "For other addresses, see docs/runbooks/move-vms.md#other-addresses.",
+    note: "For other addresses, see docs/runbooks/nodes.md#other-addresses.",
   },
   "sites.home.clientCidrs": inPlace,
   "sites.home.gateway": nodeByNode,
@@ -237,7 +237,7 @@ const rules = {
     refusal: {
       when: "the removal of a control plane, or of a node with a local volume, a GPU or its own primary IP",
       reason: "its data, its etcd member or its address would be lost",
-      steps: "follow docs/runbooks/replace-nodes.md#remove-a-node",
+      steps: "follow docs/runbooks/nodes.md#remove-a-node",
     },
   },
   "nodes[].role": refused("a running node neither joins nor leaves etcd", otherNode),
@@ -248,16 +248,16 @@ const rules = {
   "nodes[].localPathGiB": needsReplacement("Talos partitions the disk only once"),
   "nodes[].diskEncryption": needsReplacement(
     "Talos encrypts a volume only when it creates it",
-    ", for one node after the other (docs/operate/talos.md#encrypt-a-running-cluster)",
+    ", for one node after the other (docs/operate/operations.md#encrypt-a-running-cluster)",
   ),
   "nodes[].quorumMember": {
     ...nodeByNode,
-    note: "Pods of Galera and Vault stay pending until you delete their volumes on the old node (docs/runbooks/grow.md#move-a-pod-of-vault-and-galera).",
+    note: "Pods of Galera and Vault stay pending until you delete their volumes on the old node (docs/runbooks/nodes.md#move-a-pod-of-vault-and-galera).",
     refusal: {
       when: "a change that keeps no majority of these nodes, such as from three to one",
       reason: "Vault would lose its quorum or its data",
       steps:
-        "grow from one node to three, and then change one node in each run (docs/runbooks/grow.md#move-a-pod-of-vault-and-galera); Vault cannot go back to one node",
+        "grow from one node to three, and then change one node in each run (docs/runbooks/nodes.md#move-a-pod-of-vault-and-galera); Vault cannot go back to one node",
     },
   },
   "nodes[].serverType": {
@@ -276,7 +276,7 @@ const rules = {
   "nodes[].primaryIpv4.address": otherPrimaryIp,
   "nodes[].address": needsReplacement(
     "the running node keeps its address, and etcd and the other nodes know it",
-    " (docs/runbooks/move-vms.md#other-addresses). For a node with 'machine': docs/start/machines.md#another-router-or-network",
+    " (docs/runbooks/nodes.md#other-addresses). For a node with 'machine': docs/start/machines.md#another-router-or-network",
   ),
   "nodes[].host": otherHost,
   "nodes[].vmId": refused(
@@ -336,7 +336,7 @@ const rules = {
   registryMirrors: nodeByNode,
   talosPatches: {
     ...nodeByNode,
-    note: "Some fields apply only at a boot (docs/operate/upgrades.md#changes-that-wait-for-a-reboot). The encryption of a volume has the rule of `nodes[].diskEncryption`.",
+    note: "Some fields apply only at a boot (docs/operate/operations.md#changes-that-wait-for-a-reboot). The encryption of a volume has the rule of `nodes[].diskEncryption`.",
   },
   helmValues: { ...inPlace, note: "The chart decides which pods restart." },
   hetznerVolumes: {
@@ -367,7 +367,7 @@ const rules = {
     refusal: {
       when: "the removal of a zone",
       reason: "its records would no longer be served",
-      steps: "move the zone away first (docs/runbooks/dns-zones.md)",
+      steps: "move the zone away first (docs/runbooks/dns-database.md#dns-records-and-zones)",
     },
   },
   "dns.zones[].dnssec": inPlace,
@@ -417,7 +417,7 @@ const rules = {
       when: "a lower or a skipped number",
       reason: "a pod unseals only with this key or the previous one, and snapshots need their keys",
       steps:
-        "raise the number by one for each complete `hybrid up` (docs/runbooks/vault-keys.md#rotate-the-unseal-key)",
+        "raise the number by one for each complete `hybrid up` (docs/runbooks/vault.md#rotate-the-unseal-key)",
     },
   },
   ...seal("vault.unseal", otherSeal, nodeByNode),
@@ -440,7 +440,7 @@ const rules = {
     refusal: {
       when: "a cluster that runs its own Vault",
       reason: "the applications would lose their secrets",
-      steps: "copy the secrets (docs/runbooks/external-vault.md)",
+      steps: "copy the secrets (docs/runbooks/vault.md#move-to-an-external-openbao)",
     },
   },
   "vault.external.mount": otherEntries,

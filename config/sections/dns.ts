@@ -120,7 +120,7 @@ const providerZones = z
 const providerOwner = dnsLabel
   .optional()
   .describe(
-    "Marks the records of this cluster. That of a former cluster takes its records over. Default: an ID that no other stack has (docs/applications/dns.md).",
+    "Marks the records of this cluster. That of a former cluster takes its records over. Default: an ID that no other stack has (docs/applications/host-names.md#dns-and-certificates).",
   );
 
 const provider = z.discriminatedUnion("name", [
@@ -157,7 +157,7 @@ export const dnsSchema = z.strictObject({
   provider: provider
     .optional()
     .describe(
-      "Cloudflare, or a name server with dynamic updates (docs/applications/dns.md). Needs the secret `dnsToken`. Default: none.",
+      "Cloudflare, or a name server with dynamic updates (docs/applications/host-names.md#dns-and-certificates). Needs the secret `dnsToken`. Default: none.",
     ),
   target: addressOrName
     .optional()

@@ -29,5 +29,5 @@ export const hetznerVolumesSchema = z
   )
   .optional()
   .describe(
-    "The allowance of volumes at Hetzner for the claims of your own code, charts and Flux, by namespace, or by `<namespace>/<class>` for another class than `hcloud-volumes` (docs/operate/allowances.md). Applications, features and tenants bring their own, and an entry adds to it. Default: none.",
+    "The allowance of volumes at Hetzner for the claims of your own code, charts and Flux, by namespace, or by `<namespace>/<class>` for another class than `hcloud-volumes` (docs/operate/operations.md#allowances-of-volumes-at-hetzner). Applications, features and tenants bring their own, and an entry adds to it. Default: none.",
   );

@@ -23,7 +23,7 @@ const commonSettings = {
     .boolean()
     .optional()
     .describe(
-      "Whether Talos encrypts the system disk, `local-path` and the volumes of a `machine`, with a key from the machine's UUID (docs/operate/talos.md#encrypted-disks). Default: `false`.",
+      "Whether Talos encrypts the system disk, `local-path` and the volumes of a `machine`, with a key from the machine's UUID (docs/operate/operations.md#encrypted-disks). Default: `false`.",
     ),
   quorumMember: z
     .boolean()

@@ -398,12 +398,12 @@ export const coreSchema = z.strictObject({
   sharedStorage: sharedStorageSchema
     .optional()
     .describe(
-      "Share for directories with several writers, such as media: on a machine of your own, or an NFS export (docs/applications/shares.md). Default: none.",
+      "Share for directories with several writers, such as media: on a machine of your own, or an NFS export (docs/applications/data.md#shared-directories). Default: none.",
     ),
   shares: sharesSchema
     .optional()
     .describe(
-      "Further shares by name, each with the keys of `hybrid:sharedStorage`, and with `readOnly: true` if no application may write to it (docs/applications/shares.md#several-exports). Default: none.",
+      "Further shares by name, each with the keys of `hybrid:sharedStorage`, and with `readOnly: true` if no application may write to it (docs/applications/data.md#several-exports). Default: none.",
     ),
   smtp: platformSlots.smtp,
   hetznerVolumes: hetznerVolumesSchema,

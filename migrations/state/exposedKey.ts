@@ -12,6 +12,6 @@ export function exposedKeyWarnings(resources: JsonObject): readonly string[] {
     .map(([, secret]) => textAt(secret, "outputs", "metadata", "namespace"));
   if (namespaces.length === 0) return [];
   return [
-    `hybrid:backupSecretKey: this run removes the key of the bucket from the namespaces ${namespaces.toSorted().join(", ")}. Whoever has read it there can still read and delete all backups. The next backups upload all volumes again. Fix: after this run, rotate the key: docs/operate/backup-server.md#rotate-the-key-of-the-bucket`,
+    `hybrid:backupSecretKey: this run removes the key of the bucket from the namespaces ${namespaces.toSorted().join(", ")}. Whoever has read it there can still read and delete all backups. The next backups upload all volumes again. Fix: after this run, rotate the key: docs/operate/backups.md#rotate-the-key-of-the-bucket`,
   ];
 }

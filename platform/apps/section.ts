@@ -227,7 +227,7 @@ const entry = z.strictObject({
     .enum(["external"])
     .optional()
     .describe(
-      "`external` leaves its pods to Git or Helm (docs/applications/external-workloads.md). Default: `hybrid` runs `image`.",
+      "`external` leaves its pods to Git or Helm (docs/applications/apps.md#pods-from-git-or-helm). Default: `hybrid` runs `image`.",
     ),
   selector: labels
     .optional()
@@ -265,7 +265,7 @@ const entry = z.strictObject({
     )
     .optional()
     .describe(
-      "TCP and UDP ports besides the HTTP port. With `access: home`, publishing the HTTP port gives the address `http://<node>:<port>` (docs/applications/home-access.md#without-a-domain).",
+      "TCP and UDP ports besides the HTTP port. With `access: home`, publishing the HTTP port gives the address `http://<node>:<port>` (docs/applications/host-names.md#without-a-domain).",
     ),
   hostname: z
     .union([dnsName, z.array(dnsName).min(1)], "a host name or a list of them")
@@ -368,7 +368,7 @@ const entry = z.strictObject({
     .array(directoryPath)
     .optional()
     .describe(
-      "Confirms that the files of these deployed volumes are in the directories of `shared` that replace them, and that no file of yours is in a directory that the application cleans (docs/applications/shares.md#where-the-photos-go).",
+      "Confirms that the files of these deployed volumes are in the directories of `shared` that replace them, and that no file of yours is in a directory that the application cleans (docs/applications/data.md#where-the-photos-go).",
     ),
   mounts,
   user: userId
@@ -515,7 +515,7 @@ const entry = z.strictObject({
     .enum(["public", "home"])
     .optional()
     .describe(
-      "Who reaches its host names and published ports. `home`: only the LAN, also while the internet is down (docs/applications/home-access.md). Default: `public`.",
+      "Who reaches its host names and published ports. `home`: only the LAN, also while the internet is down (docs/applications/host-names.md#applications-for-the-lan-only). Default: `public`.",
     ),
   gpu: z
     .boolean()

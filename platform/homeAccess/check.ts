@@ -54,7 +54,7 @@ function certificateOf({ path, app }: AppEntry, settings: PartialSettings): read
   const [zone] = zones;
   const editFor = (hostname: string): string =>
     zone === undefined
-      ? `${isUncertifiable(hostname, settings) ? "choose a name below a domain that you own, and " : ""}add hybrid:dns.provider with the zone of this name (docs/applications/dns.md); or, ${lanEdit(app, settings) ?? "remove 'hostname'"}`
+      ? `${isUncertifiable(hostname, settings) ? "choose a name below a domain that you own, and " : ""}add hybrid:dns.provider with the zone of this name (docs/applications/host-names.md#dns-and-certificates); or, ${lanEdit(app, settings) ?? "remove 'hostname'"}`
       : `choose a name below ${zone}`;
   return homeHostnames([app])
     .filter((hostname) => !zones.some((managed) => isWithin(hostname, managed)))

@@ -8,7 +8,7 @@ export const registry: ReadyMade = {
   releasedTogether: settings.containers.map(({ name }) => name),
   lanObstacle: () => "needs HTTPS and a lasting host name: nodes pull by that name",
   firstLogin: {
-    note: "The user is admin. Its password is the stack output registryPassword: docs/applications/registry.md#your-images.",
+    note: "The user is admin. Its password is the stack output registryPassword: docs/applications/ready-made.md#your-images.",
   },
   tested: "2.8.2: push, pull, the caches",
   limits: () => ({

@@ -11,7 +11,7 @@ export const platformChangeRules: Readonly<Record<string, ChangeRule>> = {
   "apps[].image": inPlace,
   "apps[].workloads": {
     ...inPlace,
-    note: "`external` deletes the pods that `hybrid` runs. Volumes, database and secrets stay. The way back has steps (docs/applications/external-workloads.md#return-to-an-image).",
+    note: "`external` deletes the pods that `hybrid` runs. Volumes, database and secrets stay. The way back has steps (docs/applications/apps.md#return-to-an-image).",
   },
   "apps[].selector": inPlace,
   "apps[].site": {

@@ -1,12 +1,12 @@
-import { readFileSync } from "node:fs";
-import path from "node:path";
 import { parse } from "yaml";
 import { StackDocument } from "../../cli/commands/init/stackDocument";
-import { root } from "../../base/root";
 import { validate } from "../../platform/settings/validate";
 import { features } from "../../platform/features";
+import { gettingStartedSteps, pageText } from "../support/readme";
 
-const textOf = (name: string): string => readFileSync(path.join(root, "docs", name), "utf8");
+const steps = "start/getting-started.md";
+const textOf = (name: string): string =>
+  name === steps ? gettingStartedSteps() : pageText(`docs/${name}`);
 const page = textOf("start/shapes.md");
 
 /** The numbers in the row of the section "Memory" that starts with this cell. */
@@ -68,10 +68,10 @@ function sectionsOf(name: string): Readonly<Record<string, unknown>> {
   );
 }
 
-it.each(["start/getting-started.md", "operate/everyday.md"])(
+it.each([steps, "operate/everyday.md"])(
   "the edits of docs/%s pass the checks on one VM, without a warning",
   (name) => {
-    const edits = { ...sectionsOf("start/getting-started.md"), ...sectionsOf(name) };
+    const edits = { ...sectionsOf(steps), ...sectionsOf(name) };
     const { problems, warnings } = validate(
       { ...new StackDocument("one-vm").sections, ...edits },
       features,
@@ -83,9 +83,9 @@ it.each(["start/getting-started.md", "operate/everyday.md"])(
 
 it.each([
   ["operate/network.md", "nas"],
-  ["applications/home-access.md", "adguard"],
+  ["applications/host-names.md#applications-for-the-lan-only", "adguard"],
 ])("the application of docs/%s named '%s' passes the checks on one VM", (source, name) => {
-  const edits = { ...sectionsOf("start/getting-started.md"), apps: sectionsOf(source)["apps"] };
+  const edits = { ...sectionsOf(steps), apps: sectionsOf(source)["apps"] };
   const { problems, warnings } = validate(
     { ...new StackDocument("one-vm").sections, ...edits },
     features,

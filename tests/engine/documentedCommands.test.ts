@@ -1,9 +1,10 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { offlineEnvironment } from "../../simulation/engine/offlineEnvironment";
 import { finished, root } from "../support/engine";
 import { commandsOf } from "../support/shellCommands";
+import { pageText } from "../support/readme";
 
 const markdownIn = (directory: string): readonly string[] =>
   readdirSync(path.join(root, directory))
@@ -12,17 +13,18 @@ const markdownIn = (directory: string): readonly string[] =>
 
 const pages = [
   "README.md",
-  "docs/start/production.md",
-  "docs/pulumi/plain-pulumi.md",
+  "docs/start/getting-started.md#deploy-your-cluster",
+  "docs/pulumi/deploy.md#plain-pulumi",
+  "docs/pulumi/deploy.md#ci",
   "docs/operate/operations.md",
   "docs/applications/apps.md",
-  "docs/applications/shares.md",
-  "docs/applications/registry.md",
+  "docs/applications/data.md#shared-directories",
+  "docs/applications/ready-made.md#registry",
   ...markdownIn("docs/runbooks"),
   ...markdownIn("docs/pulumi/ci"),
 ];
 const documented = pages.flatMap((page) => {
-  const text = readFileSync(path.join(root, page), "utf8");
+  const text = pageText(page);
   const commands = commandsOf(text, "pulumi");
   return commands.map((words) => ({ page, words }));
 });

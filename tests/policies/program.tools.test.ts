@@ -15,6 +15,7 @@ import { readsOf, verdictWithout } from "./mutation/reads";
 import { mutationTable } from "./mutation/table";
 import { verdictOf } from "./mutation/verdicts";
 import { recordedProgram } from "./recordedProgram";
+import { pageText } from "../support/readme";
 
 /** Fewest faults that the test must try. */
 const fewestCases = 200;
@@ -88,8 +89,8 @@ describe("the production program", () => {
     for (const text of patches) expect(text).toMatch(/allowDownPeerBypass: (true|false)/);
   });
 
-  it("protects exactly the resources that docs/pulumi/plan-guard.md lists", () => {
-    const listed = readFileSync(path.join(root, "docs", "pulumi", "plan-guard.md"), "utf8")
+  it("protects exactly the resources that docs/pulumi/deploy.md#the-plan-guard lists", () => {
+    const listed = pageText("docs/pulumi/deploy.md#the-plan-guard")
       .split("\n")
       .flatMap((line) => {
         const [, type, names = ""] = /^\| `(.+?)` +\| (.+?) +\|/.exec(line) ?? [];

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { root } from "../../base/root";
 import { files as packed, version } from "../../package.json";
+import { headingsOf } from "../support/readme";
 
 const notOurs = /(^|\/)(\.(?!github)[^/]*|node_modules|bin|dist)(\/|$)/;
 const filesIn = (directory: string): readonly string[] =>
@@ -22,14 +23,8 @@ const captures = (text: string, pattern: RegExp): readonly string[] =>
 
 const withoutCode = (text: string): string => text.replaceAll(/^( *)```[\s\S]*?^\1```$/gm, "");
 
-/** The anchors of a page, as GitHub derives them from its headings. */
 const anchorsOf = (page: string): readonly string[] =>
-  captures(withoutCode(textOf(page)), /^#+ (.+)$/gm).map((heading) =>
-    heading
-      .toLowerCase()
-      .replaceAll(/[^\p{L}\p{N}\s_-]/gu, "")
-      .replaceAll(" ", "-"),
-  );
+  headingsOf(textOf(page)).map(({ anchor }) => anchor);
 
 function isBroken(page: string, link: string): boolean {
   const [target = "", anchor] = link.split("#");
@@ -65,9 +60,19 @@ function isPacked(file: string): boolean {
   );
 }
 
+it("the package has no page for developers", () => {
+  const forDevelopers = ["CONTRIBUTING.md", ...filesIn("docs/development")];
+  expect(forDevelopers).toContain("docs/development/architecture.md");
+  expect(forDevelopers.filter(isPacked)).toEqual([]);
+});
+
+it.each(pages.filter((page) => page.startsWith("docs/")))("%s has each anchor once", (page) => {
+  const anchors = anchorsOf(page);
+  expect(anchors.filter((anchor, index) => anchors.indexOf(anchor) !== index)).toEqual([]);
+});
+
 it("the owners' manual links only to files of the package", () => {
-  // The pages for developers link to the sources, and are read in a clone.
-  const manual = pages.filter((page) => isPacked(page) && !page.startsWith("docs/development/"));
+  const manual = pages.filter(isPacked);
   const outside = manual.flatMap((page) =>
     ownLinksOf(page)
       .map((link) => link.replace(/#.*/, ""))
@@ -92,11 +97,10 @@ const sources = files.filter(
 const pathsNamedIn = (file: string): readonly string[] =>
   captures(textOf(file), /\b(docs\/[\w/-]+\.md\b(?:#[\w-]+)?)/g);
 
-it("the index of the manual or of the runbooks links to each page", () => {
-  const linked = ["docs/README.md", "docs/runbooks/README.md"].flatMap((index) => [
-    index,
-    ...linkedFrom(index),
-  ]);
+it("an index or CONTRIBUTING.md links to each page", () => {
+  const linked = ["docs/README.md", "docs/runbooks/README.md", "CONTRIBUTING.md"].flatMap(
+    (index) => [index, ...linkedFrom(index)],
+  );
   const manual = pages.filter((page) => page.startsWith("docs/"));
   expect(manual.filter((page) => !linked.includes(page))).toEqual([]);
 });

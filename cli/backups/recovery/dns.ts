@@ -37,7 +37,7 @@ export const dnsStore: Store = {
   users: [],
   job: `${dnsNamespace}/${dnsBackupJob}`,
   afterSkip:
-    "dns: signed zones have new keys. Give the registrar their DS records (docs/applications/dns.md)",
+    "dns: signed zones have new keys. Give the registrar their DS records (docs/applications/host-names.md#dns-and-certificates)",
   owns: (claim) => namespaceOf(claim) === dnsNamespace,
   list: (context) => timedFiles(context, context.settings.dns.backup, dumpSuffix),
   restore: async (context, { id }, log) => {

@@ -14,7 +14,7 @@ export class LaterReleaseError extends BackupError {
     const command = isClone
       ? `git fetch ${url} ${commit} && git checkout ${commit}`
       : `npm install ${allowGitOption} --prefix . ${shellWord(source)}`;
-    const way = source === "" ? "see docs/operate/releases.md" : command;
+    const way = source === "" ? "see docs/operate/updates.md#install-and-update-hybrid" : command;
     const summary = `the backup needs hybrid ${version} or later, got ${runningVersion()}`;
     super(
       `${summary}. Nothing was changed`,

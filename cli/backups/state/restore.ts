@@ -155,7 +155,7 @@ export async function restoreState(
     throw new BackupError(
       `the state of '${stack}' differs from the backup after the import`,
       "compare them, see " +
-        `"Without this program" in docs/runbooks/lost-state.md, and: pulumi stack export --stack ${stack}`,
+        `"Without this program" in docs/runbooks/disaster.md#the-state-is-lost-or-corrupted, and: pulumi stack export --stack ${stack}`,
     );
   }
   log(`${stack}: restored to ${archive.time.toISOString()}`);

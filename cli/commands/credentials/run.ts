@@ -9,6 +9,8 @@ export async function run(context: Invocation): Promise<number> {
   const end = await writeCredentials(context);
   print(`wrote kubeconfig and talosconfig; their client certificates are valid until ${end}`);
   if (existsSync(path.join(context.directory, loginFile)))
-    print(`wrote ${loginFile}, which has no secret: give it to people (docs/features/kubectl.md)`);
+    print(
+      `wrote ${loginFile}, which has no secret: give it to people (docs/features/login.md#kubectl-and-vault-by-person)`,
+    );
   return 0;
 }

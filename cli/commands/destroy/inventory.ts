@@ -40,7 +40,7 @@ export async function requireTokens({ vps, home }: Accounts): Promise<void> {
     if (fault === undefined) return;
     const renewal = provider === undefined ? `hybrid secret set ${key}` : `follow ${tokenRunbook}`;
     const fix = fault.startsWith("lacks")
-      ? "give its role these privileges (docs/start/production.md#proxmox-ve)"
+      ? "give its role these privileges (docs/start/getting-started.md#proxmox-ve)"
       : renewal;
     throw new FixableError(
       `hybrid:${key}: the token${provider === undefined ? "" : " in the state"} ${fault}`,

@@ -37,7 +37,7 @@ function publicDomainIn(answer: string): string | undefined {
   if (message === undefined) return domain;
   throw new InvalidAnswer(
     message,
-    "give a domain that you own, which also works in the LAN only (docs/applications/internet.md#only-the-lan), or none",
+    "give a domain that you own, which also works in the LAN only (docs/applications/host-names.md#only-the-lan), or none",
   );
 }
 

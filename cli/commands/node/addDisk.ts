@@ -136,7 +136,7 @@ export async function askShareDisk(
     // Applications must not start on a new disk that the backup can fill.
     next: share.filesystem
       ? `hybrid restore --stack ${stack}`
-      : `hybrid up --stack ${stack}. To give applications its directories: docs/applications/shares.md`,
+      : `hybrid up --stack ${stack}. To give applications its directories: docs/applications/data.md#shared-directories`,
   };
 }
 

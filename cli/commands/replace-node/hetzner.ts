@@ -107,7 +107,7 @@ async function addressRefusals(
   }
   return [
     `primaryIpv4: Hetzner no longer has the primary IP ${id} (${address}). ` +
-      "Fix: remove the node, and add one with another name (docs/runbooks/replace-nodes.md#the-node-is-lost)",
+      "Fix: remove the node, and add one with another name (docs/runbooks/nodes.md#the-node-is-lost)",
   ];
 }
 

@@ -110,7 +110,7 @@ export const shapeRefusals = (
         `etcd: ${node.name} is the only control plane, and all Kubernetes objects would be deleted with it. ` +
           (vendorOf(node) === "nobody"
             ? "Fix: take a backup, and restore the cluster on the new hardware (docs/start/machines.md#other-hardware)"
-            : `Fix: ${node.site === "vps" ? "add two control planes first, or " : ""}restore a snapshot on a new node (docs/runbooks/replace-nodes.md#replace-the-only-control-plane)`),
+            : `Fix: ${node.site === "vps" ? "add two control planes first, or " : ""}restore a snapshot on a new node (docs/runbooks/nodes.md#replace-the-only-control-plane)`),
       ]
     : [];
 
@@ -134,7 +134,7 @@ export function refusals(
     ...refusal(
       "role",
       isMember && node.role !== "controlplane" ? [`it is an etcd member, got ${node.role}`] : [],
-      "set its role to controlplane, or remove the node first (docs/runbooks/replace-nodes.md)",
+      "set its role to controlplane, or remove the node first (docs/runbooks/nodes.md#replace-a-node)",
     ),
     // Lost nodes do not block each other: the first of them could never be replaced.
     ...refusal(

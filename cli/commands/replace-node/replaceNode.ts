@@ -153,7 +153,7 @@ export async function replaceNode(
   } catch (error) {
     const reason = context.interruption.aborted ? "Interrupted." : messageOf(error);
     throw new Error(
-      `${reason}\nThe replacement is unfinished (docs/runbooks/replace-nodes.md). To continue: ${context.command}`,
+      `${reason}\nThe replacement is unfinished (docs/runbooks/nodes.md#replace-a-node). To continue: ${context.command}`,
       { cause: error },
     );
   }

@@ -105,7 +105,7 @@ export async function ensureProject(
   if (hasNewPackages && isOlderThanRunning(archive) && source === "" && !isClone) {
     throw new UsageError(
       `package.json: lacks hybrid, so the backup would install ${content.hybrid.version} in place of ${version}. Nothing was changed`,
-      "install the release that you want into this folder (docs/operate/releases.md#the-package), and run its command",
+      "install the release that you want into this folder (docs/operate/updates.md#the-package), and run its command",
     );
   }
   const beforeWriting = (): void => {

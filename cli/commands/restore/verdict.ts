@@ -133,7 +133,7 @@ function refusalsOf(
     existing.length > 0 &&
       `--lost: ${namesOf(existing)} still ${existing.length > 1 ? "exist" : "exists"}, and this command deletes no machine. Fix: remove the option. For a broken machine: ${lossRunbook}#a-machine-is-broken`,
     running.length > 0 &&
-      `${namesOf(running)}: Talos still responds. Fix: correct the token and the endpoint of the site, and remove --lost. If the state is outdated: docs/runbooks/lost-state.md`,
+      `${namesOf(running)}: Talos still responds. Fix: correct the token and the endpoint of the site, and remove --lost. If the state is outdated: docs/runbooks/disaster.md#the-state-is-lost-or-corrupted`,
     left.length > 0 &&
       left.length * 2 <= members.length &&
       `etcd: has no quorum, but ${namesOf(left)} may have newer data than any backup. Fix: docs/runbooks/etcd.md#no-quorum. To give that data up: ${lossRunbook}#a-machine-is-broken`,

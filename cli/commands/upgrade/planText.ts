@@ -93,7 +93,7 @@ function timeServerLines(settings: Settings, steps: readonly UpgradeStep[]): rea
   return [
     "",
     `If your router intercepts NTP, these nodes hang at their reboot: ${waiting.map(({ name }) => name).join(", ")}`,
-    "In that case, name a time server first: docs/operate/upgrades.md#talos-114",
+    "In that case, name a time server first: docs/operate/operations.md#talos-114",
   ];
 }
 

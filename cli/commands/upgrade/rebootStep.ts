@@ -83,5 +83,5 @@ export const rebootAdvice = (
       ]
     : []),
   `If ${node.name} does not boot with its machine config, abandon the upgrade, undo the edit, and run 'hybrid up --stack ${stack}'.`,
-  "See docs/operate/upgrades.md#a-node-does-not-come-back",
+  "See docs/operate/operations.md#a-node-does-not-come-back",
 ];

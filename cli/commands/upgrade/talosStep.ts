@@ -162,7 +162,7 @@ export async function returnToService(
     const stage = await machineStage(node.address, context.clients.talos);
     if (stage === "running") return [];
     return [
-      `Talos is in the stage '${stage}'; 'talosctl -n ${node.address} services' shows what it waits for (docs/operate/talos.md#a-node-reboots-every-70-minutes)`,
+      `Talos is in the stage '${stage}'; 'talosctl -n ${node.address} services' shows what it waits for (docs/operate/operations.md#a-node-reboots-every-70-minutes)`,
     ];
   });
   await uncordon(context, node.name);

@@ -82,7 +82,7 @@ function showResult(
   terminal.print(`The cluster runs ${goal}.`);
   const version = target.kubernetesVersion ?? deployedVersions(resources)?.kubernetesVersion ?? "";
   terminal.print(
-    "Talos does not update CoreDNS by itself. To update it (docs/operate/upgrades.md):",
+    "Talos does not update CoreDNS by itself. To update it (docs/operate/operations.md#upgrade-talos-and-kubernetes):",
   );
   terminal.print(
     `  talosctl -n ${controlPlanes[0]?.address ?? ""} upgrade-k8s --to ${version.slice(1)} --with-docs=false --with-examples=false`,

@@ -95,7 +95,7 @@ const halfSaved = (inventory: readonly DataEntry[], settings: Settings): readonl
     );
     return paths.length === 0
       ? []
-      : `warning: the database of ${app.name} has a backup, and its files in ${[...new Set(paths)].join(", ")} have none (docs/applications/shares.md#where-the-photos-go)`;
+      : `warning: the database of ${app.name} has a backup, and its files in ${[...new Set(paths)].join(", ")} have none (docs/applications/data.md#where-the-photos-go)`;
   });
 
 /** For each share that a plan gives a backup, unless the program has printed the same. */

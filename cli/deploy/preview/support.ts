@@ -32,7 +32,7 @@ function talosLines(
   const snapshot = `'hybrid up --stack ${stack}', which creates the snapshot and stops,\n    and `;
   return [
     ...lines,
-    `  A running cluster then needs ${hasVps ? snapshot : ""}'hybrid upgrade --stack ${stack}' (docs/operate/upgrades.md).`,
+    `  A running cluster then needs ${hasVps ? snapshot : ""}'hybrid upgrade --stack ${stack}' (docs/operate/operations.md#upgrade-talos-and-kubernetes).`,
   ];
 }
 
@@ -40,7 +40,7 @@ function kubernetesLines({ kubernetesVersion }: ClusterVersions): readonly strin
   const end = endOfKubernetesSupport(kubernetesVersion);
   if (end === undefined) return [];
   return [
-    `Kubernetes ${minorOf(kubernetesVersion)} gets no security updates: they ended on ${end} (docs/operate/upgrades.md)`,
+    `Kubernetes ${minorOf(kubernetesVersion)} gets no security updates: they ended on ${end} (docs/operate/operations.md#upgrade-talos-and-kubernetes)`,
   ];
 }
 

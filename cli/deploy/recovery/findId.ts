@@ -5,7 +5,7 @@ import type { FindNumber } from "./vendors";
 
 const foreignCluster = (node: string): string =>
   `${node}: a cluster is running whose machine secrets are not those of the state. Do not run 'hybrid up'. ` +
-  "Fix: restore a backup of the state, or the machine secrets from a control plane: docs/runbooks/lost-state.md";
+  "Fix: restore a backup of the state, or the machine secrets from a control plane: docs/runbooks/disaster.md#the-state-is-lost-or-corrupted";
 
 const unresponsiveApi = (node: string): string =>
   `${node}: the Kubernetes API accepts connections, but completes no TLS handshake. ` +

@@ -55,6 +55,6 @@ export async function readIncomplete(
   if (code === 0 || unread.length === 0) return undefined;
   return (
     `${unread.join(", ")}: cannot be read after a failed change:\n${causeOf(output)}\n` +
-    "Fix: check that the API responds. After a change of its token: docs/runbooks/replace-nodes.md#the-token-is-rejected"
+    "Fix: check that the API responds. After a change of its token: docs/runbooks/nodes.md#the-token-is-rejected"
   );
 }

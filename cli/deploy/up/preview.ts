@@ -122,7 +122,7 @@ export async function refreshMovedVms(context: UpContext, { movedVms }: Preview)
     context,
     "refreshing the VMs that have moved",
     moved.map((name) => `**:VmLegacy::${name}`),
-    "docs/runbooks/proxmox-hosts.md#a-vm-has-moved",
+    "docs/runbooks/nodes.md#a-vm-has-moved",
   );
   progress.say(`stored the new Proxmox host of ${moved.join(", ")}`);
   return true;

@@ -110,7 +110,9 @@ function bucketTasks({ status, backup, isFirst }: UpResult): readonly string[] {
       `${backup.isLocal ? `${local} ` : ""}The cluster has data without backups. Fix: ${note.next}`,
     ];
   return backup.isLocal
-    ? [`${local} Set hybrid:backup, or 'remote' in backup.yaml (docs/operate/state-backup.md).`]
+    ? [
+        `${local} Set hybrid:backup, or 'remote' in backup.yaml (docs/operate/backups.md#the-sheet-and-backups-of-the-state).`,
+      ]
     : [];
 }
 

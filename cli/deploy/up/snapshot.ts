@@ -95,7 +95,7 @@ async function upload(context: UpContext, location: string): Promise<RunResult> 
 
 /** Fixes by a part of the uploader's error. */
 const fixes = {
-  resource_unavailable: `Hetzner has no cx23 in ${locations.join(", ")} now. Run the command again later, or see docs/start/production.md#the-talos-snapshot`,
+  resource_unavailable: `Hetzner has no cx23 in ${locations.join(", ")} now. Run the command again later, or see docs/start/getting-started.md#the-talos-snapshot`,
   resource_limit_exceeded:
     "the project needs room for one more server and snapshot: https://console.hetzner.cloud/limits",
   "failed to ssh": "allow connections from this machine to port 22 in the internet",

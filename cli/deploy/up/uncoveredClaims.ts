@@ -30,7 +30,7 @@ import { indented, type UpContext } from "./context";
 type Context = Pick<UpContext, "administrator" | "progress" | "settings" | "stack">;
 type InCluster = Pick<StackContext, "cluster" | "settings">;
 
-const manual = "docs/operate/allowances.md#claims-without-an-allowance";
+const manual = "docs/operate/operations.md#claims-without-an-allowance";
 
 async function liveClaims(context: InCluster): Promise<readonly PersistentVolumeClaim[]> {
   const [classes, claims] = await Promise.all([

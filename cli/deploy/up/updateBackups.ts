@@ -142,7 +142,7 @@ export function updateNotes(context: UpContext, plan: Changes): readonly string[
   return [
     ...inExports.map(
       (name) =>
-        `warning: ${name} has only the backup of its whole export, so the way back leaves its files as they are (docs/applications/shares.md#where-the-photos-go)`,
+        `warning: ${name} has only the backup of its whole export, so the way back leaves its files as they are (docs/applications/data.md#where-the-photos-go)`,
     ),
     ...apps
       .filter((name) => hasUnsavedDatabase(settings, name))

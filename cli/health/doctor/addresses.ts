@@ -16,7 +16,7 @@ export const addresses: Check = {
       const found = existing.find((primaryIp) => primaryIp.id === id);
       if (found?.ip !== address) {
         const seen = `the project has no primary IP ${id} with the address ${address}`;
-        const fix = `correct ${path} from 'hcloud primary-ip list'. If the address of a deployed node was deleted: docs/runbooks/replace-nodes.md#the-node-is-lost`;
+        const fix = `correct ${path} from 'hcloud primary-ip list'. If the address of a deployed node was deleted: docs/runbooks/nodes.md#the-node-is-lost`;
         return problem(name, seen, fix);
       }
       const protect = `hcloud primary-ip enable-protection ${id} delete`;

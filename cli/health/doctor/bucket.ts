@@ -62,7 +62,7 @@ export async function folderFindings(
   const seen = "has the backups of another cluster, or of a former one with this name";
   const move = otherPrefix("backup", context.stack);
   // A restore looks only in the folder of the stack file.
-  const fix = `to get the cluster of these backups back, keep the prefix, and follow docs/runbooks/lost-state.md. For a separate cluster: ${move}`;
+  const fix = `to get the cluster of these backups back, keep the prefix, and follow docs/runbooks/disaster.md#the-state-is-lost-or-corrupted. For a separate cluster: ${move}`;
   return [problem(subject, seen, fix)];
 }
 

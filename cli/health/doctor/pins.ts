@@ -16,7 +16,7 @@ export const pins: Check = {
           : warning(
               subject,
               `${seen}, more than ${maximumAgeDays} days ago`,
-              "take the newest release of hybrid (docs/operate/releases.md)",
+              "take the newest release of hybrid (docs/operate/updates.md#install-and-update-hybrid)",
             );
       }),
     ),

@@ -12,7 +12,11 @@ export const prices: Check = {
     const finding =
       days <= maximumPriceAgeDays
         ? ok("Hetzner", seen)
-        : problem("Hetzner", seen, "take the newest release of hybrid (docs/operate/releases.md)");
+        : problem(
+            "Hetzner",
+            seen,
+            "take the newest release of hybrid (docs/operate/updates.md#install-and-update-hybrid)",
+          );
     return Promise.resolve([finding]);
   },
 };

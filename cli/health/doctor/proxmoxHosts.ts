@@ -7,7 +7,7 @@ import { type Check, type CheckContext, type Finding, ok, problem } from "../che
 
 type Proxmox = Settings["sites"]["home"]["proxmox"];
 
-const guide = "docs/runbooks/proxmox-hosts.md";
+const guide = "docs/runbooks/nodes.md";
 
 /** A datastore of the stack file. */
 interface Use {

@@ -34,12 +34,12 @@ export async function connectionError(host: string, port: number): Promise<strin
 
 const fixOf = (site: string, isOwn: boolean): string =>
   site === "vps"
-    ? "add your public address to hybrid:network.adminCidrs. If the VPS is down: docs/runbooks/lost-nodes.md"
+    ? "add your public address to hybrid:network.adminCidrs. If the VPS is down: docs/runbooks/nodes.md#a-node-or-a-site-is-lost"
     : `run this command in the home LAN. ${isOwn ? "Check the power, the cable and the screen of the machine" : "If the VM is stopped, start it in Proxmox VE"}`;
 
 async function checkStage(subject: string, address: string, talosconfig: string): Promise<Finding> {
   const { client } = readTalosconfig(talosconfig);
-  const fix = `talosctl -n ${address} services, then docs/operate/talos.md#a-node-reboots-every-70-minutes`;
+  const fix = `talosctl -n ${address} services, then docs/operate/operations.md#a-node-reboots-every-70-minutes`;
   try {
     const stage = await machineStage(address, client);
     return stage === "running"

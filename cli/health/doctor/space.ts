@@ -68,7 +68,7 @@ async function datastoreFindings(context: CheckContext): Promise<readonly Findin
       const seen = `the disks of the stack can grow to ${wanted} GiB, and ${Math.floor(free)} GiB are free`;
       if (wanted <= free + taken) return [ok(id, seen)];
       const [largest] = disks.toSorted((a, b) => b.sizeGiB - a.sizeGiB);
-      const fix = `make room, or give the largest volume, of ${largest?.owner ?? ""}, another place (docs/applications/shares.md#where-the-photos-go)`;
+      const fix = `make room, or give the largest volume, of ${largest?.owner ?? ""}, another place (docs/applications/data.md#where-the-photos-go)`;
       return [warning(id, `${seen}; a full datastore stops its VMs`, fix)];
     },
   );

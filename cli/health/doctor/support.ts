@@ -14,7 +14,7 @@ const ended = (running: string, day: string): string =>
 function talosFinding(running: string, stack: string): Finding {
   const { release = newestTalos, endOfSupport } = talosReleaseOf(running) ?? {};
   const fix = (value: string): string =>
-    `${changeCommand({ path: "cluster.talosVersion", value }, stack)}, then upgrade (docs/operate/upgrades.md)`;
+    `${changeCommand({ path: "cluster.talosVersion", value }, stack)}, then upgrade (docs/operate/operations.md#upgrade-talos-and-kubernetes)`;
   if (endOfSupport !== undefined)
     return warning("Talos", ended(running, endOfSupport), fix(newestTalos));
   const seen = `${running}, the newest known patch release is ${release}`;
@@ -25,7 +25,7 @@ function kubernetesFindings(running: string): readonly Finding[] {
   const end = endOfKubernetesSupport(running);
   if (end === undefined) return [];
   const fix =
-    "raise hybrid:cluster.kubernetesVersion by one minor version, then upgrade (docs/operate/upgrades.md)";
+    "raise hybrid:cluster.kubernetesVersion by one minor version, then upgrade (docs/operate/operations.md#upgrade-talos-and-kubernetes)";
   return [warning("Kubernetes", ended(running, end), fix)];
 }
 

@@ -46,7 +46,7 @@ function recordStep(context: StatusContext, name: string): string {
   if (settings.dns.zones.some((zone) => isWithin(name, zone.name)))
     return `delegate its zone at the registrar, and test it: hybrid verify --stack ${stack} --only delegation`;
   if (managedZones(settings.dns).some((zone) => isWithin(name, zone)))
-    return "the cluster creates it within minutes. Otherwise check its token and its zone: docs/applications/dns.md#zones-at-a-provider";
+    return "the cluster creates it within minutes. Otherwise check its token and its zone: docs/applications/host-names.md#zones-at-a-provider";
   const addresses = judgeNodes(context).filter(({ address }) => address !== "");
   const deployed = new Map(addresses.map((node) => [node.name, node.address]));
   const { type, values } = gatewayRecord(settings, deployed);

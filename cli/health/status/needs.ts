@@ -163,7 +163,7 @@ export function storageProblems(context: StatusContext, namespace: string): read
   return cluster.in(namespace, "claims").flatMap((claim): readonly Problem[] => {
     const name = nameOf(claim);
     const common = { kind: "volume", state: "degraded", namespace } as const;
-    const runbook = "docs/operate/troubleshooting.md#volumes";
+    const runbook = "docs/operate/everyday.md#volumes";
     if (phaseOf(claim) === "Lost") {
       const cause = `the disk of its volume ${name} is no longer in the cluster`;
       return [{ ...common, state: "down", cause, next: `see ${runbook}` }];
@@ -212,6 +212,6 @@ export function databaseProblems(context: StatusContext, app: App): readonly Pro
   if (database.status?.applied !== false) return [];
   const cause = "PostgreSQL has not applied the settings of its database";
   const next =
-    "correct 'database' of the application in hybrid:apps (docs/applications/postgres.md)";
+    "correct 'database' of the application in hybrid:apps (docs/applications/data.md#postgresql)";
   return [{ ...common, state: "degraded", cause, detail: database.status.message, next }];
 }

@@ -45,7 +45,7 @@ function problemsOf(
       ? "its power, its cable and its screen"
       : "its VM, its host and the connection of home";
     const where = site === "home" ? atHome : "its server";
-    const next = `check ${where}: ${doctor} (docs/runbooks/lost-nodes.md)`;
+    const next = `check ${where}: ${doctor} (docs/runbooks/nodes.md#a-node-or-a-site-is-lost)`;
     return [{ kind: "node", state: "down", cause: "it does not respond", next }];
   }
   const taints = node.spec?.taints ?? [];
@@ -105,7 +105,7 @@ export function judgeNodes(context: StatusContext): readonly NodeStatus[] {
   const { nodes } = context.cluster.lists;
   const stated: readonly NodeSettings[] = context.settings.nodes;
   const cause = "it is not in the stack file, and not ready";
-  const next = "remove it: docs/runbooks/replace-nodes.md#remove-a-node";
+  const next = "remove it: docs/runbooks/nodes.md#remove-a-node";
   const others = nodes
     .filter((node) => !stated.some(({ name }) => name === nameOf(node)))
     .map((node): NodeStatus => {

@@ -44,7 +44,7 @@ export async function readOperators(api: Pick<ClusterReader, "ask">): Promise<re
   return Promise.all(lists);
 }
 
-const synchronize = "force a synchronization (docs/runbooks/vault-keys.md#force-a-synchronization)";
+const synchronize = "force a synchronization (docs/runbooks/vault.md#force-a-synchronization)";
 
 function adviceFor(
   context: StatusContext,

@@ -61,7 +61,7 @@ export function lostNodeCause(
   const canMove = hasDisk(cluster, pod) && candidatesOf(cluster, pod).some(isReady);
   // Only the owner knows that the node no longer writes to the disk.
   const move = canMove
-    ? `. Or make sure that it is off, then: kubectl taint node ${first} ${outOfService}=nodeshutdown:NoExecute (docs/runbooks/lost-nodes.md#move-its-volumes)`
+    ? `. Or make sure that it is off, then: kubectl taint node ${first} ${outOfService}=nodeshutdown:NoExecute (docs/runbooks/nodes.md#move-its-volumes)`
     : "";
   const ifLost = hasOpenRestore ? survivorRunbook : `hybrid replace-node ${first}`;
   const advice: Pick<Cause, "next" | "hasRunbook"> = {
@@ -222,7 +222,7 @@ export function unscheduledCause(context: StatusContext, pod: Pod): Cause | unde
     return {
       kind: "volume",
       cause: "its volume is on a node that has left the cluster, or that it may not use",
-      next: "restore its data into a new volume: docs/runbooks/replace-nodes.md",
+      next: "restore its data into a new volume: docs/runbooks/nodes.md#replace-a-node",
       hasRunbook: true,
     };
   }

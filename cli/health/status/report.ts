@@ -2,7 +2,7 @@ import { exitCodes } from "../../base/command/exitCodes";
 import type { ResticProgress } from "../../stack/cluster/resticProgress";
 import type { DiskUse } from "./disks";
 
-/* The judgement of a cluster. `hybrid status --json` prints it, and docs/operate/status.md describes it. */
+/* The judgement of a cluster. `hybrid status --json` prints it, and docs/operate/everyday.md#status describes it. */
 
 /** From the worst to the best. */
 const outcomes = {

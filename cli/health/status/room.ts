@@ -13,12 +13,12 @@ export function roomOnNode({ settings }: StatusContext, name: string): string {
   const index = settings.nodes.findIndex((node) => node.name === name);
   const keys = { hetzner: "serverType", proxmox: "systemDiskGiB", nobody: "disk" };
   const key = keys[vendorOf(settings.nodes[index] ?? {})];
-  return `stop an application with large images or 'scratch', or replace the node with a larger ${key}${index < 0 ? "" : ` in hybrid:nodes[${index}]`} (docs/runbooks/replace-nodes.md)`;
+  return `stop an application with large images or 'scratch', or replace the node with a larger ${key}${index < 0 ? "" : ` in hybrid:nodes[${index}]`} (docs/runbooks/nodes.md#replace-a-node)`;
 }
 
 /** The volumes of a machine share one partition. */
 export const roomOnMachine =
-  "delete files, or move large ones to a share on a further disk (docs/applications/shares.md#a-share-on-a-machine)";
+  "delete files, or move large ones to a share on a further disk (docs/applications/data.md#a-share-on-a-machine)";
 
 /** The volumes of Vault, Galera and PostgreSQL on a node share one partition, which does not grow. */
 export const roomOnLocalPath =
@@ -33,7 +33,7 @@ export function roomInVolume(
     return "delete no file of PostgreSQL, and follow docs/runbooks/postgres-disk.md";
   if (object?.spec?.storageClassName === "local-path") return roomOnLocalPath;
   if (savedNameIn(claim))
-    return "delete files in the share, or move it to a larger disk (docs/applications/shares.md#a-share-on-a-machine)";
+    return "delete files in the share, or move it to a larger disk (docs/applications/data.md#a-share-on-a-machine)";
   const { entry } = context;
   if (entry?.app.volumesOn !== undefined) return roomOnMachine;
   const directory = Object.keys(entry?.app.volumes ?? {}).find(
@@ -41,5 +41,5 @@ export function roomInVolume(
   );
   return entry && directory
     ? `raise ${directory} in 'volumes' of hybrid:${entry.path}, then ${up(context)}`
-    : "delete files, or enlarge the volume (docs/operate/troubleshooting.md#volumes)";
+    : "delete files, or enlarge the volume (docs/operate/everyday.md#volumes)";
 }

@@ -100,7 +100,8 @@ const diskRow = (disk: DiskUse): readonly string[] => [
 ];
 
 function diskSection({ disks, nodes, unmeasuredShares = [] }: Report): readonly string[] {
-  if (disks.length === 0) return ["", "Disks: their use is unknown (docs/operate/status.md#disks)"];
+  if (disks.length === 0)
+    return ["", "Disks: their use is unknown (docs/operate/everyday.md#disks)"];
   const unknown = nodes.filter(
     ({ name }) => !disks.some((disk) => !disk.namespace && disk.name === name),
   );

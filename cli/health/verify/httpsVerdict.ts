@@ -42,7 +42,7 @@ function wrongRecord(
   return {
     cause:
       "the zone is not delegated, ExternalDNS has not written the record, or the router drops answers with a private address",
-    fix: `compare 'dig ${name}' with 'dig +trace ${name}', which must end at ${target}; delete an older record (docs/applications/dns.md)`,
+    fix: `compare 'dig ${name}' with 'dig +trace ${name}', which must end at ${target}; delete an older record (docs/applications/host-names.md#dns-and-certificates)`,
   };
 }
 
@@ -74,7 +74,7 @@ function wrongServer(seen: Observation, settings: Settings): Diagnosis {
   if (!passesRouter) return wrongRecord(seen, settings);
   return {
     cause: `its record is old, the router does not forward port 443 to ${seen.entries.join(", ")}, or it has no NAT loopback`,
-    fix: "docs/applications/internet.md",
+    fix: "docs/applications/host-names.md#from-the-internet-to-a-cluster-at-home",
   };
 }
 

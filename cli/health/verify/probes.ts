@@ -79,7 +79,7 @@ async function startProbe(
   if (!isReady(object)) {
     return failed(node.name, "is not ready", {
       cause: "it is off, or does not reach a control plane",
-      fix: "docs/runbooks/lost-nodes.md",
+      fix: "docs/runbooks/nodes.md#a-node-or-a-site-is-lost",
     });
   }
   const [pod, hostPod] = [`node-${index}`, `host-${index}`];

@@ -43,5 +43,5 @@ export const notServed = (status: string): Diagnosis =>
     ? { cause: "the Galera node of its VPS is down", fix: "docs/runbooks/dns-database.md" }
     : {
         cause: "the zone is not deployed, or powerdns-operator has not created it",
-        fix: "hybrid up; then docs/runbooks/dns-zones.md#a-record-is-not-served",
+        fix: "hybrid up; then docs/runbooks/dns-database.md#a-record-is-not-served",
       };

@@ -30,7 +30,7 @@ const notDeployed = (stack: string, missing: string): Error =>
   new FixableError(
     `${stack}: the state has ${missing}`,
     `hybrid up --stack ${stack}. ` +
-      "If the stack was deployed before: docs/runbooks/lost-state.md",
+      "If the stack was deployed before: docs/runbooks/disaster.md#the-state-is-lost-or-corrupted",
   );
 
 /**

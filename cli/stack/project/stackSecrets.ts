@@ -58,7 +58,7 @@ export class StackSecrets {
       ? "skip this step in a trial: the preview and the lab need no secrets. For a real cluster, run 'hybrid init'"
       : `hybrid init --stack ${this.context.stack}`;
     const fix = isCreated
-      ? "log in to its backend with 'pulumi login'. If the state is lost: docs/runbooks/lost-state.md"
+      ? "log in to its backend with 'pulumi login'. If the state is lost: docs/runbooks/disaster.md#the-state-is-lost-or-corrupted"
       : creation;
     return `${cause}. Fix: ${fix}`;
   }

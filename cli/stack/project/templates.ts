@@ -50,7 +50,7 @@ export const projectFiles: Readonly<Record<string, string>> = {
   // The manual passes this file to `--overrides` of the plan guard, which fails without it.
   "plan-guard.yaml": lines(
     "# Accepted violations of the plan guard. A refused plan prints the entries to add.",
-    "# See node_modules/hybrid/docs/pulumi/plan-guard.md.",
+    "# See node_modules/hybrid/docs/pulumi/deploy.md#the-plan-guard.",
   ),
   "renovate.json": renovateFile,
   [npmrcName]: lines(

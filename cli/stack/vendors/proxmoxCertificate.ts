@@ -75,7 +75,7 @@ export function certificateFault({
     const names = certificate.subjectAltName?.replaceAll(/DNS:|IP Address:/g, "") ?? "no name";
     return new UnavailableError(
       `${endpoint}: expected a certificate for ${host}, got one for ${names}`,
-      `use one of its names or addresses. If the host's address has changed: ${renewal}. See docs/start/production.md#the-certificate-of-proxmox`,
+      `use one of its names or addresses. If the host's address has changed: ${renewal}. See docs/start/getting-started.md#the-certificate-of-proxmox`,
     );
   }
   if (certificate.validFromDate <= now && now <= certificate.validToDate) return undefined;

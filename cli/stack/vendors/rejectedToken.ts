@@ -1,4 +1,4 @@
-export const tokenRunbook = "docs/runbooks/replace-nodes.md#the-token-is-rejected";
+export const tokenRunbook = "docs/runbooks/nodes.md#the-token-is-rejected";
 
 /** How each vendor's provider reports a rejected token. */
 const rejections = { hcloudToken: /\(unauthorized/, proxmoxApiToken: /\(401\)|HTTP 401/ };

@@ -48,7 +48,7 @@ export interface Details extends Scope {
 type SuccessorOf = (old: string) => Declared | undefined;
 
 const page = "docs/pulumi/components.md#rename-or-remove";
-const nodeSteps = "docs/runbooks/replace-nodes.md#remove-a-node";
+const nodeSteps = "docs/runbooks/nodes.md#remove-a-node";
 
 const labelOf = (urn: string): string => `${typeOfUrn(urn).replace(/.*:/, "")} '${nameOfUrn(urn)}'`;
 

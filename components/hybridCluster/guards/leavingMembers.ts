@@ -12,7 +12,7 @@ import { type EtcdMembersResult, listEtcdMembers } from "../../talosNode/gate/et
 
 type ControlPlane = Pick<DeployedNode, "name" | "address">;
 
-const runbook = "docs/runbooks/replace-nodes.md#remove-a-node";
+const runbook = "docs/runbooks/nodes.md#remove-a-node";
 const certificateSeconds = 300;
 
 /**

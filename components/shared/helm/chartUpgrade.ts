@@ -18,7 +18,7 @@ export function skippedVersionError(
   if (!skips) return undefined;
   return (
     `chart ${name}: upgrade one minor version at a time, got ${version} for ${installed}. ` +
-    "Fix: take the releases in between first (docs/operate/releases.md, 'Charts')"
+    "Fix: take the releases in between first (docs/operate/updates.md#charts)"
   );
 }
 

@@ -19,7 +19,7 @@ export class UnreachableError extends FixableError {
   ) {
     super(
       `the Kubernetes API at ${server} does not respond (${cause})`,
-      "'hybrid doctor' checks each node (docs/operate/troubleshooting.md#the-status-cannot-reach-the-cluster)",
+      "'hybrid doctor' checks each node (docs/operate/everyday.md#the-status-cannot-reach-the-cluster)",
     );
   }
 }

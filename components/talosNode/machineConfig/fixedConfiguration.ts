@@ -85,7 +85,7 @@ export function fixedSettingChange(
   const encryption = encryptionChange(...documents);
   // Unknown patches may contain the encryption.
   if (encryption !== undefined && valueAt(newInputs as Json, "configPatches") !== undefined) {
-    return `${keyName("nodes")}: ${nodeName} ${encryption}. Fix: restore its encryption, or replace the node (docs/operate/talos.md#encrypt-a-running-cluster)`;
+    return `${keyName("nodes")}: ${nodeName} ${encryption}. Fix: restore its encryption, or replace the node (docs/operate/operations.md#encrypt-a-running-cluster)`;
   }
   if (isUpgrade) return undefined;
   return versionChange(...documents, pulumi.getStack());

@@ -49,7 +49,7 @@ async function snapshotId(settings: Settings, opts: pulumi.InvokeOptions): Promi
   } catch (error) {
     const missing =
       `${keyName("sites.vps.image")}: Hetzner has no Talos snapshot with these labels, got "${withSelector}". Fix: run these ` +
-      `commands, with the project's token in HCLOUD_TOKEN (docs/start/production.md#the-talos-snapshot):\n${snapshotCommands(settings)}`;
+      `commands, with the project's token in HCLOUD_TOKEN (docs/start/getting-started.md#the-talos-snapshot):\n${snapshotCommands(settings)}`;
     const cause = messageOf(error);
     return refuse(new RunError(cause.includes("Resource (image) was not found") ? missing : cause));
   }

@@ -51,7 +51,7 @@ function warningsOfVm(
       `${name}: the VM is switched off. Fix: run 'qm start ${vmId}' on ${nodeName}, or add --refresh to 'pulumi up', which then starts it`,
     isAway
       ? `${name}: the VM is on ${nodeName}, and cannot attach local volumes of ${wanted}. Fix: migrate it back, or ` +
-        `${refresh === undefined ? "" : `run ${refresh} and `}set its 'host' (docs/runbooks/move-vms.md#another-proxmox-host)`
+        `${refresh === undefined ? "" : `run ${refresh} and `}set its 'host' (docs/runbooks/nodes.md#another-proxmox-host)`
       : refresh !== undefined &&
         `${name}: the VM has moved from ${recorded} to ${nodeName}. Its next update or deletion needs a refresh. Fix: ${refresh}`,
   ].filter((warning) => warning !== false);
@@ -99,7 +99,7 @@ export async function reportMachineStatus(
   await Promise.all(
     [...new Set(nodes.map(({ site }) => site))].map(async (site) => {
       const warnings = await ask[site]().catch((error: unknown) => [
-        `hybrid:sites.${site}: cannot check whether its nodes are switched on: ${messageOf(error)}. Fix: docs/runbooks/lost-nodes.md`,
+        `hybrid:sites.${site}: cannot check whether its nodes are switched on: ${messageOf(error)}. Fix: docs/runbooks/nodes.md#a-node-or-a-site-is-lost`,
       ]);
       for (const warning of warnings) await warn(warning);
     }),

@@ -27,7 +27,7 @@ export function systemDiskError(
   if (size !== systemDiskGiB) {
     return (
       `${keyName("nodes")}: ${name}: the existing VM keeps its systemDiskGiB of ${size}, got ${systemDiskGiB}. ` +
-      `Fix: in the stack file, set systemDiskGiB of ${name} to ${size}, or replace the node (docs/runbooks/replace-nodes.md)`
+      `Fix: in the stack file, set systemDiskGiB of ${name} to ${size}, or replace the node (docs/runbooks/nodes.md#replace-a-node)`
     );
   }
   if (datastoreId === datastore) return undefined;

@@ -10,7 +10,7 @@ export interface WaitCause {
   readonly fix: (address: string, vendor: Vendor) => string;
 }
 
-export const waitPage = "docs/operate/troubleshooting.md#a-deployment-waits-for-a-node";
+export const waitPage = "docs/operate/everyday.md#a-deployment-waits-for-a-node";
 
 const networkChecks: Readonly<Record<Vendor, string>> = {
   hetzner:
@@ -32,7 +32,7 @@ const foreignMachine = {
     "check the address. To erase that machine: talosctl --talosconfig <file of the other cluster> " +
     `-e ${ip} -n ${ip} reset --graceful=false --reboot ` +
     "--system-labels-to-wipe STATE --system-labels-to-wipe EPHEMERAL, " +
-    "then run 'hybrid up' again. Without that talosconfig: docs/runbooks/replace-nodes.md",
+    "then run 'hybrid up' again. Without that talosconfig: docs/runbooks/nodes.md#replace-a-node",
 } satisfies WaitCause;
 
 /** Talos can hang while it reads the cloud-init drive. */

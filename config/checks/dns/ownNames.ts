@@ -79,7 +79,7 @@ function routerWarnings(settings: PartialSettings): readonly Problem[] {
     {
       path: "cluster.kubernetesVersion",
       message: `expected v1.36.0 or newer, got ${formatValue(version)}; until then, pods depend on the router to reach ${names}`,
-      ...editFix("upgrade Kubernetes (docs/operate/upgrades.md)"),
+      ...editFix("upgrade Kubernetes (docs/operate/operations.md#upgrade-talos-and-kubernetes)"),
       isWarning: true,
     },
   ];

@@ -43,7 +43,7 @@ function serviceProblem(
     return hasIt(node) && (last === undefined || last["$patch"] === "delete");
   });
   if (waiting.length === 0) return undefined;
-  const message = `expected an ${kind} named ${service} in hybrid:talosPatches for ${nodeNames(waiting)}, got ${formatValue(name)} without one; a node would reboot every 70 minutes. Add the document (docs/operate/talos.md#extensions-with-a-service), or remove the extension`;
+  const message = `expected an ${kind} named ${service} in hybrid:talosPatches for ${nodeNames(waiting)}, got ${formatValue(name)} without one; a node would reboot every 70 minutes. Add the document (docs/operate/operations.md#extensions-with-a-service), or remove the extension`;
   const finding = {
     name: "extension-services-are-configured",
     subject: `extension '${name}'`,

@@ -15,7 +15,7 @@ export const ownedPatchFields: Check = (settings) => {
     const edit = ownedFieldFix(patched);
     return {
       path,
-      message: `${[patched.field, "is refused", patched.when ?? []].flat().join(" ")}, got it for ${patched.nodes.join(", ")} (docs/operate/talos.md#fields-that-the-stack-file-owns)`,
+      message: `${[patched.field, "is refused", patched.when ?? []].flat().join(" ")}, got it for ${patched.nodes.join(", ")} (docs/operate/operations.md#fields-that-the-stack-file-owns)`,
       ...(removesPatch ? entryEditFix(edit) : editFix(edit)),
       finding: { name: "patches-leave-owned-fields" },
     };

@@ -71,6 +71,6 @@ export function changedKeyProblems(key: LastingKey, values: KeyValues): readonly
   if (current === stated && !wasGenerated) return [];
   return problem(
     `this run would change ${key.secret.key} in the Secret ${namespace}/${name}. The state does not generate its value, and data can depend on it`,
-    "restore the newest state, or keep the value: docs/runbooks/lost-state.md#a-key-would-change",
+    "restore the newest state, or keep the value: docs/runbooks/disaster.md#a-key-would-change",
   );
 }

@@ -59,7 +59,7 @@ function removedNodesAndHome(settings: Settings, deployed: DeployedStack): reado
         reason: "no pod could use the volumes at home again",
         steps: hasSite(settings, "home")
           ? "follow docs/start/machines.md#move-from-proxmox"
-          : "follow docs/runbooks/shrink.md#continue-without-home, also if home is unreachable",
+          : "follow docs/runbooks/nodes.md#continue-without-home, also if home is unreachable",
       },
       urns: [...vms.flatMap(({ urns }) => urns), ...driver],
     },

@@ -74,7 +74,7 @@ function unsupportedChange(settings: Settings, deployed: DeployedStack): Problem
   if (before.entry === "home" && hasVpsControlPlane) {
     return refused(
       "get its first VPS as a control plane",
-      "keep the control planes at home, and give each VPS 'role: worker' (docs/runbooks/grow.md#add-a-vps)",
+      "keep the control planes at home, and give each VPS 'role: worker' (docs/runbooks/nodes.md#add-a-vps)",
     );
   }
   if (before.core !== after.core) {
@@ -197,7 +197,7 @@ export function shapeWarnings(settings: Settings, deployed: DeployedStack): read
     const names = entry.nodes.map(({ name }) => name).join(", ");
     const served = servedAtEntry(settings).join(", ") || "no host name of the stack file";
     warnings.push(
-      `hybrid:nodes: the Gateway moves to ${names}. It stops serving at home, and the internet then reaches ${served} (docs/runbooks/grow.md#add-a-vps).`,
+      `hybrid:nodes: the Gateway moves to ${names}. It stops serving at home, and the internet then reaches ${served} (docs/runbooks/nodes.md#add-a-vps).`,
     );
     if (settings.dns.target !== undefined) {
       warnings.push(

@@ -1,4 +1,4 @@
-/** The privileges of the role that docs/start/production.md creates. */
+/** The privileges of the role that docs/start/getting-started.md#deploy-your-cluster creates. */
 export const requiredPrivileges = [
   "VM.Allocate",
   "VM.Audit",

@@ -1,7 +1,7 @@
 variables:
   STACK: main
 
-# Give the variables of README.md the environment scope `cluster`, so that the job `fork` lacks them.
+# Give the variables of docs/pulumi/deploy.md#secrets-and-variables the environment scope `cluster`, so that the job `fork` lacks them.
 # Optional: GITHUB_TOKEN, for the plugins that Pulumi downloads through GitHub's API.
 preview:
   image: node:26-bookworm

@@ -1,4 +1,4 @@
-# For a static site of a tenant (docs/features/self-service.md). Applies the files in infra/, and uploads $SITE to a bucket.
+# For a static site of a tenant (docs/features/tenants.md#self-service). Applies the files in infra/, and uploads $SITE to a bucket.
 # It needs no stored credential: the job exchanges its ID token for the tenant's role.
 variables:
   BUCKETS_URL: https://buckets.example.org

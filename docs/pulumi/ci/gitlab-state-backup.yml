@@ -2,7 +2,7 @@
 variables:
   STACK: main
 
-# Give the variables of README.md the environment scope `cluster`.
+# Give the variables of docs/pulumi/deploy.md#secrets-and-variables the environment scope `cluster`.
 # Optional: GITHUB_TOKEN, for the plugins that Pulumi downloads through GitHub's API.
 .state:
   image: node:26-bookworm

@@ -1,4 +1,4 @@
-# For the project of a tenant (docs/features/tenant-guide.md). Builds the Dockerfile, pushes the image with the commit as
+# For the project of a tenant (docs/features/tenants.md#your-namespace). Builds the Dockerfile, pushes the image with the commit as
 # its tag, and applies the files in $MANIFESTS through the tenant's agent. It needs no stored credential.
 variables:
   IMAGE: $CI_REGISTRY_IMAGE:$CI_COMMIT_SHA

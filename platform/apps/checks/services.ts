@@ -57,7 +57,7 @@ export const appServices: Check = (settings) => {
       const fix =
         node === undefined
           ? "add hybrid:sharedStorage: {server: <address>, path: <exported directory>}"
-          : `add hybrid:sharedStorage: {node: ${node}} for a directory on that machine, or use a further disk or a NAS (docs/applications/shares.md)`;
+          : `add hybrid:sharedStorage: {node: ${node}} for a directory on that machine, or use a further disk or a NAS (docs/applications/data.md#shared-directories)`;
       refuse("shared", "expected a share in hybrid:sharedStorage, got none", fix);
     }
     if (site === "home") continue;
@@ -67,7 +67,9 @@ export const appServices: Check = (settings) => {
         ? `give it a volume of its own with 'shared: {}' and 'volumes: {${sharedPath}: 20}'`
         : "remove 'shared'";
     const message = `expected "home", got ${formatValue(site)}; a VPS cannot reach shared directories`;
-    const move = hasHome ? "set 'site' to home" : "add a worker at home (docs/runbooks/grow.md)";
+    const move = hasHome
+      ? "set 'site' to home"
+      : "add a worker at home (docs/runbooks/nodes.md#grow-the-cluster)";
     refuse("site", message, `${move}, or ${without} ${at}`);
   }
   return problems;

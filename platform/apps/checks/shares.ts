@@ -79,7 +79,7 @@ function problemsOf({ path, entry, app }: ResolvedApp, exports: Exports): readon
       }
       if (!databases.includes(mountPath)) {
         const message = `${mountPath} needs an export with no_root_squash, because '${app.name}' sets the owners of its files`;
-        const edit = "export it so (docs/applications/shares.md#an-nfs-export), or keep the volume";
+        const edit = "export it so (docs/applications/data.md#an-nfs-export), or keep the volume";
         return replaces && app.user === 0 && storage?.server !== undefined
           ? appWarning(path, "shared", message, edit)
           : [];

@@ -40,7 +40,7 @@ export function unknownUse(app: string, written: string, sections: readonly stri
   if (section !== undefined) {
     const way =
       section === "postgres"
-        ? "add 'database: postgres' to the application that needs one (docs/applications/postgres.md)"
+        ? "add 'database: postgres' to the application that needs one (docs/applications/data.md#postgresql)"
         : `use the section hybrid:${section} (docs/reference/configuration.md)`;
     const message = `${got}; hybrid:${section} provides that`;
     return { path, message, ...entryEditFix(`remove hybrid:${app}, and ${way}`) };

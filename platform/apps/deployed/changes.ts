@@ -109,7 +109,7 @@ function newShareProblems(
         mounts.some((other) => isWithin(mount, other.path))
         ? refuse(
             `hides the files that '${app.name}' has in ${mount}`,
-            "copy the files (docs/applications/shares.md#move-a-volume-to-a-share)",
+            "copy the files (docs/applications/data.md#move-a-volume-to-a-share)",
           )
         : [];
     });
@@ -139,7 +139,7 @@ export const volumeProblems = (
           path: `${path}.shared`,
           message: `replaces the deployed volume ${uncopied.join(", ")} of '${app.name}', whose files would not follow`,
           ...editFix(
-            `copy the files (docs/applications/shares.md#move-a-volume-to-a-share), then add 'copiedToShare: [${uncopied.join(", ")}]' at hybrid:${path}`,
+            `copy the files (docs/applications/data.md#move-a-volume-to-a-share), then add 'copiedToShare: [${uncopied.join(", ")}]' at hybrid:${path}`,
           ),
         },
       ];
@@ -216,7 +216,7 @@ export const takeoverProblems = (
       path: `${path}.workloads`,
       message: `expected "external", got none; the namespace of '${name}' can have pods and claims from Git or Helm`,
       ...editFix(
-        "keep 'workloads: external', or follow docs/applications/external-workloads.md#return-to-an-image",
+        "keep 'workloads: external', or follow docs/applications/apps.md#return-to-an-image",
       ),
     }));
 

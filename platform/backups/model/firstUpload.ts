@@ -15,5 +15,5 @@ function startText(cron: string): string {
 export function firstUploadText(share: AnyShare, settings: Settings): string {
   const job = claimsJobName(placementOf(settings).bulkSite);
   const start = startText(spreadCron(settings.appBackups?.cron ?? "", job));
-  return `share ${placeOf(share)}: its first upload begins ${start}, and sends all files that its backup covers. To leave it out, give it 'backup: false' (docs/applications/shares.md#backups)`;
+  return `share ${placeOf(share)}: its first upload begins ${start}, and sends all files that its backup covers. To leave it out, give it 'backup: false' (docs/applications/data.md#backups-of-shares)`;
 }

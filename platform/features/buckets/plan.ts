@@ -82,9 +82,7 @@ export function planBuckets(own: Buckets, core: CoreSettings, requests: Received
     summary: [
       `${sizeGiB} GiB on one volume${promisedGiB > 0 ? `; tenants can fill ${promisedGiB} GiB of it` : ""}`,
       ...(hasBackups && stagingClaimOf(volume) !== undefined
-        ? [
-            `Their backup needs a second volume of ${sizeGiB} GiB (docs/features/buckets.md#backups)`,
-          ]
+        ? [`Their backup needs a second volume of ${sizeGiB} GiB (docs/features/harbor.md#backups)`]
         : []),
       ...(url === undefined && quotas.some(({ gitlab }) => gitlab)
         ? ["Pipelines cannot upload without hybrid:buckets.hostname"]

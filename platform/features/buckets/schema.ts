@@ -25,7 +25,9 @@ export const bucketsSchema = z
       .optional()
       .describe("Where it runs. Default: `home` if a home node runs workloads, else `vps`."),
   })
-  .describe("S3 buckets on SeaweedFS, for applications and tenants (docs/features/buckets.md).");
+  .describe(
+    "S3 buckets on SeaweedFS, for applications and tenants (docs/features/harbor.md#buckets).",
+  );
 
 export type Buckets = z.infer<typeof bucketsSchema>;
 
@@ -33,14 +35,13 @@ export type Buckets = z.infer<typeof bucketsSchema>;
 export const appBucketSchema = z
   .boolean()
   .optional()
-  .describe("`true` gives it an S3 bucket (docs/features/buckets.md).");
+  .describe("`true` gives it an S3 bucket (docs/features/harbor.md#buckets).");
 
 export interface BucketKey {
   readonly bucket?: z.infer<typeof appBucketSchema>;
 }
 
-const steps =
-  "copy the buckets to another server and back (docs/features/buckets.md#copy-a-bucket)";
+const steps = "copy the buckets to another server and back (docs/features/harbor.md#copy-a-bucket)";
 
 export const refusals = {
   site: { reason: "its volume does not move", steps },

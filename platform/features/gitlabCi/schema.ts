@@ -21,7 +21,7 @@ export const gitlabCiSchema = z
       .default(20)
       .describe("What one job may write to the system disk of its node."),
   })
-  .describe("The runner of the ready-made GitLab (docs/features/gitlab-ci.md).");
+  .describe("The runner of the ready-made GitLab (docs/features/gitops.md#gitlab-ci).");
 
 export type GitlabCi = z.infer<typeof gitlabCiSchema>;
 
@@ -30,7 +30,7 @@ export const appKeys = {
     .boolean()
     .optional()
     .describe(
-      "With `use: gitlab`, `true` runs its CI jobs in the cluster (docs/features/gitlab-ci.md). Default: false.",
+      "With `use: gitlab`, `true` runs its CI jobs in the cluster (docs/features/gitops.md#gitlab-ci). Default: false.",
     ),
   registry: z
     .boolean()

@@ -114,6 +114,8 @@ export function checkGitops(
   return problems.concat({
     path: "gitops",
     message: `needs Kubernetes ${oldestKubernetes} or newer, got ${version}`,
-    ...textFix("upgrade Kubernetes before you add this section (docs/operate/upgrades.md)"),
+    ...textFix(
+      "upgrade Kubernetes before you add this section (docs/operate/operations.md#upgrade-talos-and-kubernetes)",
+    ),
   });
 }

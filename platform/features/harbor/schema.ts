@@ -20,7 +20,7 @@ export const harborSchema = z
       .describe("Where it runs. Default: `home` if a home node runs workloads, else `vps`."),
   })
   .describe(
-    "Harbor, a registry with a web interface, and a cache for the nodes (docs/features/harbor.md).",
+    "Harbor, a registry with a web interface, and a cache for the nodes (docs/features/harbor.md#harbor).",
   );
 
 export type Harbor = z.infer<typeof harborSchema>;

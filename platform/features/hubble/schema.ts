@@ -10,7 +10,7 @@ export const hubbleSchema = z
       ),
   })
   .describe(
-    "Hubble, which shows the connections of pods and what network policies drop (docs/features/hubble.md).",
+    "Hubble, which shows the connections of pods and what network policies drop (docs/features/monitoring.md#hubble).",
   );
 
 export type Hubble = z.infer<typeof hubbleSchema>;

@@ -106,7 +106,9 @@ export const loginSchema = z
       .optional()
       .describe("Who needs a passkey or a code at Authentik. Default: `admins`."),
     people: z.array(person).default([]).describe("People in Authentik."),
-    kubectl: kubectl.prefault({}).describe("`kubectl` by person (docs/features/kubectl.md)."),
+    kubectl: kubectl
+      .prefault({})
+      .describe("`kubectl` by person (docs/features/login.md#kubectl-and-vault-by-person)."),
   })
   .describe("One login for applications, Vault and kubectl (docs/features/login.md).");
 

@@ -50,7 +50,7 @@ function distantDatabases(core: ValidParts<CoreSettings>): readonly Problem[] {
     return [
       {
         path: `${path}.database`,
-        message: `'${name}' runs at home, and its database on a VPS: each query crosses the internet. A deployed database moves only by a copy (docs/applications/postgres.md#move-a-database)`,
+        message: `'${name}' runs at home, and its database on a VPS: each query crosses the internet. A deployed database moves only by a copy (docs/applications/data.md#move-a-database)`,
         ...editFix(
           `give 'database' the key 'site' at hybrid:${path}: {site: home} for a new application, or {site: shared} to leave it there`,
         ),

@@ -39,7 +39,7 @@ export const burstWarnings = (cluster: Shared, own: Postgres): readonly Problem[
       connections !== undefined && `remove hybrid:${path}.connections`,
       total > own.maxConnections && `set hybrid:postgres.maxConnections to at least ${total}`,
     ];
-    const message = `'${app}' opens up to ${peak} database connections, and its limit is ${limit}: a burst of requests can fail (docs/applications/postgres.md#bursts)`;
+    const message = `'${app}' opens up to ${peak} database connections, and its limit is ${limit}: a burst of requests can fail (docs/applications/data.md#bursts)`;
     return { path, message, ...editFix(edits.filter(Boolean).join(", and ")) };
   });
 

@@ -7,7 +7,7 @@ import { type Database, majorVersionOf } from "./databases";
 import { extensions, locales, officialRepository } from "./imageContents";
 
 const oldestMajorVersion = 15;
-const ownImages = "docs/applications/postgres.md#an-instance-at-home";
+const ownImages = "docs/applications/data.md#an-instance-at-home";
 
 /** The image of Docker Hub, and those that are built from it. They lack the user id with which the operator runs initdb. */
 const composeImage =

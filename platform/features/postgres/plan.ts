@@ -238,7 +238,7 @@ export function planPostgres(
       ...clusters.flatMap((cluster) => summaryOf(cluster, core)),
       ...(backup && clusters.length > 0 && !hasAlerts ? [unwatchedWal] : []),
     ],
-    kept: "PostgreSQL keeps running with all databases, without failover and backups (docs/applications/postgres.md#remove-a-database).",
+    kept: "PostgreSQL keeps running with all databases, without failover and backups (docs/applications/data.md#remove-a-database).",
   };
 }
 

@@ -148,7 +148,7 @@ export function rehearse(session: Session, cluster: Cluster, own: Postgres, sour
       const failure = await copy(session, name, scratch, database).then(
         (exists) => !exists && "is newer than this backup. Fix: hybrid backup",
         (error: unknown) =>
-          `is recovered, but cannot be copied: ${messageOf(error)}. Fix: docs/applications/postgres.md#restore has the limits of the copy`,
+          `is recovered, but cannot be copied: ${messageOf(error)}. Fix: docs/applications/data.md#restore has the limits of the copy`,
       );
       session.signal?.throwIfAborted();
       if (failure) failures.push(`database of ${database.app}: ${failure}`);

@@ -24,7 +24,7 @@ export const postgresSchema = z
       .boolean()
       .optional()
       .describe(
-        "`true` allows an image with another major version (docs/applications/postgres.md#major-upgrade).",
+        "`true` allows an image with another major version (docs/applications/data.md#major-upgrade).",
       ),
     backup: bucket({ prefix: ownBuckets.postgres.prefix, cron: backupSchedules.postgres })
       .optional()
@@ -32,7 +32,7 @@ export const postgresSchema = z
         "Continuous backup of all clusters. `cron` schedules the base backups. Default: that of `hybrid:backup`.",
       ),
   })
-  .describe("PostgreSQL for applications (docs/applications/postgres.md).");
+  .describe("PostgreSQL for applications (docs/applications/data.md#postgresql).");
 
 export type Postgres = z.infer<typeof postgresSchema>;
 
@@ -127,14 +127,14 @@ export const databaseSchema = z
   )
   .optional()
   .describe(
-    "`postgres`, `true` or a map gives it a PostgreSQL database (docs/applications/postgres.md). `false` removes that of a ready-made application.",
+    "`postgres`, `true` or a map gives it a PostgreSQL database (docs/applications/data.md#postgresql). `false` removes that of a ready-made application.",
   );
 
 export interface DatabaseKey {
   readonly database?: z.infer<typeof databaseSchema>;
 }
 
-const steps = "copy the data into a new database (docs/applications/postgres.md#move-a-database)";
+const steps = "copy the data into a new database (docs/applications/data.md#move-a-database)";
 
 /** The keys of `database` that a deployed database cannot follow. */
 export const refusals = {
@@ -144,7 +144,7 @@ export const refusals = {
     when: "another major version",
     reason: "the upgrade stops all databases of the cluster, and cannot be undone",
     steps:
-      "take a backup, and set hybrid:postgres.majorUpgrade to true (docs/applications/postgres.md#major-upgrade)",
+      "take a backup, and set hybrid:postgres.majorUpgrade to true (docs/applications/data.md#major-upgrade)",
   },
   sizeGiB: { when: "a lower value", reason: "a volume cannot shrink", steps },
 } as const;

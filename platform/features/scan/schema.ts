@@ -25,7 +25,7 @@ export const scanSchema = z
       .describe("Release of nuclei-templates. Default: the one that this release pins."),
   })
   .describe(
-    "A weekly check of the cluster's own host names for known vulnerabilities (docs/features/scan.md).",
+    "A weekly check of the cluster's own host names for known vulnerabilities (docs/features/monitoring.md#scan-your-host-names).",
   );
 
 export type Scan = z.infer<typeof scanSchema>;

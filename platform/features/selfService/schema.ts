@@ -16,7 +16,7 @@ export const selfServiceSchema = z
       .describe("Whether tenants can create a `LoginClient`. Needs Keycloak as `login.provider`."),
   })
   .describe(
-    "Databases, buckets and login clients that tenants create (docs/features/self-service.md).",
+    "Databases, buckets and login clients that tenants create (docs/features/tenants.md#self-service).",
   );
 
 export type SelfService = z.infer<typeof selfServiceSchema>;

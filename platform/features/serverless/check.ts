@@ -199,7 +199,9 @@ function versionProblems({ cluster }: Core): readonly Problem[] {
     {
       path: "serverless",
       message,
-      ...textFix("upgrade Kubernetes first (docs/operate/upgrades.md)"),
+      ...textFix(
+        "upgrade Kubernetes first (docs/operate/operations.md#upgrade-talos-and-kubernetes)",
+      ),
     },
   ];
 }

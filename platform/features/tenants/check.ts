@@ -167,7 +167,9 @@ function versionProblems({ cluster }: Core): readonly Problem[] {
   const version = cluster?.kubernetesVersion;
   if (version === undefined || minorDistance(oldestKubernetes, version) >= 0) return [];
   const message = `needs Kubernetes ${oldestKubernetes} or newer, got ${version}`;
-  const fix = textFix("upgrade Kubernetes before you add this section (docs/operate/upgrades.md)");
+  const fix = textFix(
+    "upgrade Kubernetes before you add this section (docs/operate/operations.md#upgrade-talos-and-kubernetes)",
+  );
   return [{ path: "tenants", message, ...fix }];
 }
 

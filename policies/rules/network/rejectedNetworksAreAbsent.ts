@@ -31,7 +31,7 @@ export const rejectedNetworksAreAbsent = releaseRule(
     description: "No Tailscale, MetalLB, kube-vip or ingress-nginx is installed.",
     severity: "high",
     enforcementLevel: "advisory",
-    remediationSteps: "see docs/reference/decisions.md for the alternative.",
+    remediationSteps: "remove it. KubeSpan connects the nodes, and the Gateway serves the routes.",
     thresholds: {},
   },
   (resource, _settings, report) => {

@@ -59,7 +59,7 @@ const fixes: readonly (readonly [message: RegExp, fix: string])[] = [
     /no such (user|token)|mapping '.*' not found/,
     "see docs/runbooks/interrupted-run.md#after-pulumi-destroy",
   ],
-  [/No route to host/, "start the host, or see docs/runbooks/proxmox-hosts.md#a-host-is-lost"],
+  [/No route to host/, "start the host, or see docs/runbooks/nodes.md#a-host-is-lost"],
   [/out of space/, "free space on the datastore, or set another one in the stack file"],
   [/is locked/, "wait until the backup or other task has ended, then run 'pulumi up' again"],
   [/protection mode/, "set protection to false and run 'pulumi up' first"],

@@ -1,7 +1,5 @@
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
 import { createServer, type Server } from "node:net";
-import path from "node:path";
 import { pinsChecked } from "../../../catalog/checked";
 import { defaultVersions } from "../../../catalog/images";
 import { UnavailableError } from "../../../cli/base/unavailableError";
@@ -16,6 +14,7 @@ import { stateText } from "../../support/fakePulumi";
 import { ran } from "../../support/runHybrid";
 import { checkContext, type ContextInput, outcomes, runCheck, secrets } from "./checkContext";
 import { VendorStub, type World } from "./vendorStub";
+import { pageText } from "../../support/readme";
 
 const hour = 3_600_000;
 const recipient = `age1${"q".repeat(58)}`;
@@ -78,9 +77,9 @@ describe("the check of the Hetzner tokens", () => {
 });
 
 describe("the check of the Proxmox token", () => {
-  it("requires the same privileges as docs/start/production.md", async () => {
+  it("requires the same privileges as docs/start/getting-started.md#deploy-your-cluster", async () => {
     expect(outcomes(await check("proxmox"))).toEqual(["ok proxmoxApiToken"]);
-    const page = readFileSync(path.join(__dirname, "../../../docs/start/production.md"), "utf8");
+    const page = pageText("docs/start/getting-started.md#deploy-your-cluster");
     const [, role = ""] = /pveum role add hybrid --privs "([^"]+)"/.exec(page) ?? [];
     expect(role.match(/[\w.]+/g)?.toSorted()).toEqual([...requiredPrivileges].toSorted());
   });

@@ -1,12 +1,12 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { formatSheet, parseSheet, restoreSteps } from "../../../cli/backups/sheet/sheet";
 import { backendFilesRemote } from "../../../cli/backups/state/locks";
 import { askBackend, Stacks } from "../../../cli/deploy/interview/backend";
 import { Interview } from "../../../cli/deploy/interview/interview";
-import { root } from "../../../base/root";
 import { fakeContext, fakeMachine } from "../../support/runHybrid";
+import { pageText } from "../../support/readme";
 
 const directory = mkdtempSync(path.join(tmpdir(), "hybrid-backend-"));
 writeFileSync(path.join(directory, "Pulumi.yaml"), "name: hybrid\n");
@@ -14,7 +14,7 @@ afterAll(() => {
   rmSync(directory, { recursive: true });
 });
 
-const page = readFileSync(path.join(root, "docs", "start", "production.md"), "utf8");
+const page = pageText("docs/start/getting-started.md#deploy-your-cluster");
 const documented = [...new Set(page.match(/s3:\/\/[^\s'`]+/g))];
 
 async function loginError(url: string): Promise<unknown> {

@@ -1,5 +1,3 @@
-import { readFileSync } from "node:fs";
-import path from "node:path";
 import { applyOverrides, readOverrides } from "../../../cli/deploy/guard/overrides";
 import { readPlan } from "../../../cli/deploy/guard/readPlan";
 import { overrideEntries } from "../../../cli/deploy/guard/summary";
@@ -12,6 +10,7 @@ import {
   serverType,
   vmType,
 } from "./plans";
+import { pageText } from "../../support/readme";
 
 const today = "2026-11-21";
 
@@ -92,11 +91,8 @@ describe("a replacement or deletion", () => {
     ]);
   });
 
-  it("of each type in docs/pulumi/plan-guard.md is a violation, even without `protect`", () => {
-    const page = readFileSync(
-      path.resolve(__dirname, "../../../docs/pulumi/plan-guard.md"),
-      "utf8",
-    );
+  it("of each type in docs/pulumi/deploy.md#the-plan-guard is a violation, even without `protect`", () => {
+    const page = pageText("docs/pulumi/deploy.md#the-plan-guard");
     const types = [...page.matchAll(/^\| `([^`]+:[^`]+)`/gm)].map(([, type = ""]) => type);
     const isRefused = types.map(
       (type) => rulesOf([{ type, name: "x", action: "delete" }]).length > 0,

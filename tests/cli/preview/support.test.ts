@@ -55,13 +55,13 @@ it.each([
   [
     "v1.33.9",
     [
-      "Kubernetes 1.33 gets no security updates: they ended on 2026-06-28 (docs/operate/upgrades.md)",
+      "Kubernetes 1.33 gets no security updates: they ended on 2026-06-28 (docs/operate/operations.md#upgrade-talos-and-kubernetes)",
     ],
   ],
   [
     "v1.34.3",
     [
-      "Kubernetes 1.34 gets no security updates: they ended on 2026-10-27 (docs/operate/upgrades.md)",
+      "Kubernetes 1.34 gets no security updates: they ended on 2026-10-27 (docs/operate/operations.md#upgrade-talos-and-kubernetes)",
     ],
   ],
   ["v1.35.4", []],

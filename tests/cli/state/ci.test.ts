@@ -2,6 +2,7 @@ import { globSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
 import { runSync } from "../../../base/processes";
+import { pageText } from "../../support/readme";
 
 const root = path.join(__dirname, "..", "..", "..");
 const directory = path.join(root, "docs", "pulumi", "ci");
@@ -148,12 +149,15 @@ describe("the variable that skips checkpoints", () => {
     },
   );
 
-  it.each(["README.md", "../plan-guard.md"])("is set in the same way in %s", (file) => {
-    const page = readFileSync(path.join(directory, file), "utf8");
-    const commands = page.match(/(?<=```sh\n)[^`]+/g)?.join("") ?? "";
-    expect(commands).toContain("pulumi preview");
-    expect(faultsIn(commands)).toEqual([]);
-  });
+  it.each(["docs/pulumi/deploy.md#ci", "docs/pulumi/deploy.md#the-plan-guard"])(
+    "is set in the same way in %s",
+    (link) => {
+      const page = pageText(link);
+      const commands = page.match(/(?<=```sh\n)[^`]+/g)?.join("") ?? "";
+      expect(commands).toContain("pulumi preview");
+      expect(faultsIn(commands)).toEqual([]);
+    },
+  );
 
   it.each([
     "- run: pulumi preview",

@@ -406,7 +406,7 @@ describe("DNS", () => {
     });
     const { problems = [] } = report.platform.find(({ name }) => name === "dns") ?? {};
     const lost = problems.find(({ cause }) => cause.startsWith("galera-2 is lost"));
-    expect(lost?.next).toContain("docs/runbooks/lost-nodes.md");
+    expect(lost?.next).toContain("docs/runbooks/nodes.md#a-node-or-a-site-is-lost");
   });
 
   it("reports the operator's failure while all pods work", async () => {

@@ -30,7 +30,11 @@ it("the manual shows lines of the status of a crashing application", async () =>
   });
   api.logs.set("wiki", "WIKI_TITLE is not set");
   const { report } = await statusThrough(api, { stack: "main", settings });
-  const documented = pageBlock("docs/operate/troubleshooting.md", "text", "WIKI_TITLE");
+  const documented = pageBlock(
+    "docs/operate/everyday.md#an-application-is-down",
+    "text",
+    "WIKI_TITLE",
+  );
   const shown = linesOf(documented).filter((line) => line !== "…");
   expect(shown.length).toBeGreaterThan(5);
   expect(linesOf(statusScreen(report))).toEqual(expect.arrayContaining(shown));

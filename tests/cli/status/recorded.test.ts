@@ -6,7 +6,7 @@ import { listPaths, Snapshot } from "../../../cli/health/status/snapshot";
 import { type JsonObject, textAt } from "../../../base/json";
 import { settings } from "../../support/settings";
 
-/* What real kubelets and containerd reported on Talos. docs/development/talos-drill.md records it again. */
+/* What real kubelets and containerd reported on Talos. docs/development/drills.md#the-drills-on-real-talos records it again. */
 
 function recorded(name: string): StatusContext {
   const text = readFileSync(path.join(__dirname, "recorded", `${name}.json`), "utf8");

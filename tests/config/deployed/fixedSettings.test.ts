@@ -74,7 +74,7 @@ describe("a running cluster", () => {
   it("names the runbook for another seal", () => {
     expect(fixedSettingWarnings(running, deployed)).toEqual([]);
     expect(fixedSettingWarnings(changed("vault.unseal.by", "shamir"), deployed)).toEqual([
-      expect.stringContaining("vault-keys.md"),
+      expect.stringContaining("vault.md#change-the-seal"),
     ]);
   });
 

@@ -347,7 +347,7 @@ describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
       protectedUrns,
     );
     expect(others).toEqual([]);
-    expect(problem?.message).toContain("shrink.md#continue-without-home");
+    expect(problem?.message).toContain("nodes.md#continue-without-home");
     for (const name of [...vms, "storage-proxmox"]) expect(problem?.message).toContain(`${name}'`);
   });
 

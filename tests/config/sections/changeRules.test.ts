@@ -79,7 +79,7 @@ const listedRules = (key: string): readonly string[] =>
 it.each([
   [
     "home.proxmox.vlanId",
-    "**Refused** ([move-vms.md](../runbooks/move-vms.md#another-bridge-or-vlan)).",
+    "**Refused** ([nodes.md](../runbooks/nodes.md#another-bridge-or-vlan)).",
   ],
   ["home.proxmox.diskDatastore", "**Refused**: a VM keeps its disks."],
   ["[].serverType", "Node by node."],

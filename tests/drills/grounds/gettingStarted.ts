@@ -1,13 +1,11 @@
 import type { ChildProcess } from "node:child_process";
-import { readFileSync } from "node:fs";
-import path from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { shapes } from "../../../cli/deploy/interview/questions";
 import type { Report } from "../../../cli/health/status/report";
-import { root } from "../../../base/root";
 import type { DrillContext } from "../harness/drill";
 import { type Conversation, requireEnd, types } from "../harness/hybrid";
 import { type Owner, stack } from "../harness/owner";
+import { gettingStartedSteps } from "../../support/readme";
 
 /* The steps of Getting started. The commands and answers come from the page. */
 
@@ -17,13 +15,10 @@ type Answers = Readonly<Record<string, string | undefined>>;
 
 const keys = { enter: "\r", down: "\x1b[B", interrupt: "\x03" };
 
-const page = (): string =>
-  readFileSync(path.join(root, "docs", "start", "getting-started.md"), "utf8");
-
 export const blocksOf = (language: string): readonly string[] =>
-  [...page().matchAll(new RegExp(`^ *\`\`\`${language}\n([^]*?)^ *\`\`\``, "gm"))].map(
-    ([, text = ""]) => text,
-  );
+  [
+    ...gettingStartedSteps().matchAll(new RegExp(`^ *\`\`\`${language}\n([^]*?)^ *\`\`\``, "gm")),
+  ].map(([, text = ""]) => text);
 
 /**
  * The keys for each question, by its start: the rows of the page's table.
@@ -36,7 +31,7 @@ function answersOf(own: Answers): Map<string, string> {
     ["Home Assistant"],
     ["No", "Yes"],
   ];
-  const rows = [...page().matchAll(/^\| (.*?) +\| (.*?) +\|$/gm)]
+  const rows = [...gettingStartedSteps().matchAll(/^\| (.*?) +\| (.*?) +\|$/gm)]
     .slice(2)
     .map(([, question = "", answer = ""]) => [question, answer] as const);
   return new Map(

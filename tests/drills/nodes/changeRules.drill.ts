@@ -99,7 +99,12 @@ async function refusals(operator: Operator): Promise<void> {
     // Not refused, and the first change of a run.
     "network.adminCidrs[1]": "198.51.100.8/32",
   });
-  const texts = ["has 4 problems", "move-vms.md", "has a disk of 160 GB", "#remove-a-node"];
+  const texts = [
+    "has 4 problems",
+    "nodes.md#another-bridge-or-vlan",
+    "has a disk of 160 GB",
+    "#remove-a-node",
+  ];
   operator.expect("an update without a preview is refused", await lab.upAgain(), false, ...texts);
   operator.context.check("it has changed nothing", [atVendors(), await outputNames()], before);
   revert();

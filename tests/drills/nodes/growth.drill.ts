@@ -113,7 +113,7 @@ export const shrink: Declaration = {
     growth.edit(withApps(example("vps"), app("notes", "vps"), app("wiki", "vps")));
     await context.step("the run names the runbook", async () => {
       await growth.run("shrink#forget");
-      await growth.unprotect(await growth.isRefused("no home", "shrink.md#continue-without-home"));
+      await growth.unprotect(await growth.isRefused("no home", "nodes.md#continue-without-home"));
     });
     await context.step("home is taken out of the cluster", async () => {
       await growth.vacate("home-1", { responds: false });

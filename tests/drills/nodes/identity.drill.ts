@@ -101,7 +101,11 @@ async function loseState(context: DrillContext): Promise<void> {
   const message = await recoverLab(lab).then(() => "", messageOf);
   context.check(
     "'hybrid recover' stops without the machine secrets, and names the runbook",
-    missingIn(message, "machine secrets are not those of the state", "runbooks/lost-state.md"),
+    missingIn(
+      message,
+      "machine secrets are not those of the state",
+      "runbooks/disaster.md#the-state-is-lost-or-corrupted",
+    ),
     [],
   );
 }

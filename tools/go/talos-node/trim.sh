@@ -1,4 +1,4 @@
-# Sourced by goBuild.sh. docs/development/talos-drill.md lists these changes.
+# Sourced by goBuild.sh. docs/development/drills.md#the-drills-on-real-talos lists these changes.
 
 copy_package github.com/siderolabs/talos internal
 machined=$package/app/machined

@@ -53,7 +53,7 @@ function memberFault(
   if (hasCondition(node, "Ready", "Unknown")) {
     const ifLost = hasOpenRestore
       ? survivorRunbook
-      : `hybrid replace-node ${name}. See docs/runbooks/replace-nodes.md#the-node-is-lost`;
+      : `hybrid replace-node ${name}. See docs/runbooks/nodes.md#the-node-is-lost`;
     const next = `bring ${name} back. If it is lost for good: ${ifLost}`;
     return { ...common, cause: `etcd has lost its member on ${name}`, next };
   }

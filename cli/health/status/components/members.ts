@@ -91,7 +91,7 @@ export function fullDiskCause(context: StatusContext, member: Member): Cause | u
 export function generalCause({ name, cause, isLost }: Member): Cause | undefined {
   if (cause === undefined) return undefined;
   if (!isLost) return { ...cause, cause: `${name}: ${cause.cause}` };
-  const runbook = cause.hasRunbook ? "" : " (docs/runbooks/lost-nodes.md)";
+  const runbook = cause.hasRunbook ? "" : " (docs/runbooks/nodes.md#a-node-or-a-site-is-lost)";
   return { ...cause, cause: `${name} is lost: ${cause.cause}`, next: `${cause.next}${runbook}` };
 }
 

@@ -4,7 +4,7 @@ import { outcomeOf, type Problem } from "../report";
 import { servingPods, type Workload, workloadsIn } from "../workloads";
 import { galeraOf } from "./galera";
 
-const runbook = "docs/runbooks/dns-zones.md#a-name-server-is-down";
+const runbook = "docs/runbooks/dns-database.md#a-name-server-is-down";
 
 const nameServerOn = (node: string): string => `pdns-${node}`;
 

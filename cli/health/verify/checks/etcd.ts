@@ -43,7 +43,7 @@ export const etcd: ClusterCheck = {
                 cause: removed
                   ? `${removed.name} is not in the stack file, but has not left etcd`
                   : "a control plane is not deployed yet, or has not joined",
-                fix: removed ? "docs/runbooks/replace-nodes.md#remove-a-node" : "hybrid up",
+                fix: removed ? "docs/runbooks/nodes.md#remove-a-node" : "hybrid up",
               });
             }
             if (result?.kind !== "etcd unavailable") return noTalosApi(name, result?.detail ?? "");

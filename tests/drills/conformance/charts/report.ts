@@ -37,7 +37,7 @@ export function reportOf(results: readonly Result[]): string {
   const fix =
     count("DIFFERS") === 0
       ? ""
-      : ". Fix: correct the chart's entry, its values or its model (docs/development/conformance.md)";
+      : ". Fix: correct the chart's entry, its values or its model (docs/development/drills.md#conformance)";
   const totals = `charts: ${count("passed")} passed, ${count("DIFFERS")} differ, ${count("NOT CHECKED")} not checked${fix}`;
   return `${[...lines, totals].join("\n")}\n`;
 }

@@ -77,11 +77,16 @@ const gatewayPod: JsonObject = {
   },
 };
 
-/** Runs the command of docs/features/scan.md that has this comment. @returns both outputs */
+/** Runs the command of docs/features/monitoring.md#scan-your-host-names that has this comment. @returns both outputs */
 async function type({ stage }: Context, comment: string): Promise<string> {
-  const lines = blocksOf("../features/scan.md").flatMap(({ content }) => content.split("\n"));
+  const lines = blocksOf("../features/monitoring.md#scan-your-host-names").flatMap(({ content }) =>
+    content.split("\n"),
+  );
   const command = lines.find((line) => line.endsWith(`# ${comment}`));
-  if (command === undefined) throw new Error(`docs/features/scan.md: no command for '${comment}'`);
+  if (command === undefined)
+    throw new Error(
+      `docs/features/monitoring.md#scan-your-host-names: no command for '${comment}'`,
+    );
   const PATH = `${path.dirname(programOf("kubectl"))}:${process.env["PATH"] ?? ""}`;
   const env = { PATH, HOME: tmpdir(), KUBECONFIG: stage.kubeconfigFile };
   return (await run("sh", ["-c", command], { env })).output;

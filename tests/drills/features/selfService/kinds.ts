@@ -10,7 +10,9 @@ import { docsFile, issuer, kubectlOf } from "../../grounds/realNode/selfService/
 const namespace = "tenant-alice";
 
 const example = (): string =>
-  /^# infra\/portfolio.yaml\n([^]*?)^```/m.exec(docsFile("features/self-service.md"))?.[1] ?? "";
+  /^# infra\/portfolio.yaml\n([^]*?)^```/m.exec(
+    docsFile("features/tenants.md#self-service"),
+  )?.[1] ?? "";
 
 export const objectOf = (
   kind: string,

@@ -40,6 +40,7 @@ import { Supervisor } from "../../../../lab/supervisor/supervisor";
 import { Authority } from "../../../../simulation/certificates";
 import type { ControlPlaneSecrets } from "../../../../simulation/talos/secrets";
 import { features } from "../../../../platform/features";
+import { pageText } from "../../../support/readme";
 
 export const alice = {
   name: "alice",
@@ -60,7 +61,7 @@ export const bob = {
 /** The web service of the tenant's page, with its placeholders. */
 export const guideExample = (): string =>
   /^```yaml\n(# deploy\/web.yaml\n[^]*?)^```$/m.exec(
-    readFileSync(path.join(root, "docs", "features", "tenant-guide.md"), "utf8"),
+    pageText("docs/features/tenants.md#your-namespace"),
   )?.[1] ?? "";
 
 const gatewayDefinition = (plural: string): readonly ApiObject[] =>

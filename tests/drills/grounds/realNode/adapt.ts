@@ -16,7 +16,7 @@ import { fullName } from "./images";
 import { extractedKeys } from "./secretKeys";
 import { provisioner, storageClass } from "./volumes";
 
-/* docs/development/proof.md lists every change that this file makes. */
+/* docs/development/drills.md#what-the-drills-prove lists every change that this file makes. */
 
 export interface Adaptation {
   /** Names of the assembled images. */

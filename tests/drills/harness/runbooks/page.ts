@@ -1,12 +1,13 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import path from "node:path";
 import { root } from "../../../../base/root";
+import { pageText } from "../../../support/readme";
 
 const runbookDirectory = path.join(root, "docs", "runbooks");
 
 /** A fenced block of a runbook. */
 export interface Block {
-  /** `lost-nodes.md:22` */
+  /** `nodes.md:22` */
   readonly place: string;
   readonly language: string;
   /** The rest of the info string, which says how the commands are tested: `docs/development/drills.md`. */
@@ -20,8 +21,8 @@ export interface Block {
 export const pages = (): readonly string[] =>
   readdirSync(runbookDirectory).filter((file) => file.endsWith(".md") && file !== "README.md");
 
-export const textOf = (page: string): string =>
-  readFileSync(path.join(runbookDirectory, page), "utf8");
+/** @param page a path from the folder of the runbooks, which can end with the anchor of a section */
+export const textOf = (page: string): string => pageText(`docs/runbooks/${page}`);
 
 export function blocksOf(page: string): readonly Block[] {
   const text = textOf(page);

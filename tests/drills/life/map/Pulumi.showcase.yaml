@@ -1,4 +1,4 @@
-# The cluster of the picture in docs/operate/status.md, and of the drill `map`.
+# The cluster of the picture in docs/operate/everyday.md#status, and of the drill `map`.
 config:
   hybrid:cluster: { name: homelab }
   hybrid:network: { adminCidrs: [203.0.113.7/32] }

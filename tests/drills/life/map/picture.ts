@@ -5,7 +5,7 @@ import { root } from "../../../../base/root";
 import { withBrowser } from "../../harness/browser";
 import { settingsOfText, showcaseText } from "./showcase";
 
-/* `node start.js tests/drills/life/map/picture.ts` draws the picture of docs/operate/status.md. The page prefers the font Inter. */
+/* `node start.js tests/drills/life/map/picture.ts` draws the picture of docs/operate/everyday.md#status. The page prefers the font Inter. */
 
 const width = 1_280;
 

@@ -28,7 +28,7 @@ export const builtFile = (name: string): string =>
 /** What the directory of TALOS_PROGRAMS lacks, with the fix. */
 export function missingOfGivenTalos(directory: string = given): readonly string[] {
   if (directory === "") return [];
-  const fix = "Fix: unset it, or see docs/development/talos-drill.md#another-talos";
+  const fix = "Fix: unset it, or see docs/development/drills.md#another-talos";
   if (!path.isAbsolute(directory)) {
     return [`TALOS_PROGRAMS: expected an absolute path, got '${directory}'. ${fix}`];
   }

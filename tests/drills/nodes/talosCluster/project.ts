@@ -16,7 +16,7 @@ export const bucketHost = `${drillAddress}:9000`;
 
 const localPath = { apiVersion: "v1alpha1", kind: "UserVolumeConfig", name: "local-path" };
 
-/** All that differs from the machine config of a VM. docs/development/talos-drill.md has the reasons. */
+/** All that differs from the machine config of a VM. docs/development/drills.md#the-drills-on-real-talos has the reasons. */
 const containerPatches: readonly object[] = [
   ...mirrorDocuments,
   {

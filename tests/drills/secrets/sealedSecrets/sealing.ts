@@ -54,7 +54,7 @@ export class Sealing {
   /** Seals `tenant-alice/web` with `sealing.crt`. @returns the manifest */
   public sealForTenant(token: string): Promise<string> {
     writeFileSync(this.#path("token"), token);
-    return this.type(sealingBlockOf("features/tenant-guide.md"));
+    return this.type(sealingBlockOf("features/tenants.md#your-namespace"));
   }
 
   public async apply(manifest: string): Promise<void> {

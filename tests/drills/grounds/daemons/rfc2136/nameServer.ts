@@ -13,7 +13,7 @@ export interface Key {
 }
 
 /**
- * Starts PowerDNS as docs/applications/dns.md describes it: only the key may update and transfer the zone.
+ * Starts PowerDNS as docs/applications/host-names.md#dns-and-certificates describes it: only the key may update and transfer the zone.
  *
  * @param records lines of the zone file
  */

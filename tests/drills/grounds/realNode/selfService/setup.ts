@@ -30,6 +30,7 @@ import { manifestOf, operatorImage, postgresImage } from "../postgres/deployment
 import { namespaceOf } from "../../../../../platform/features/tenants/requests";
 import { renderProgram } from "../../program";
 import { paused, startCrossplane } from "./crossplane";
+import { pageText } from "../../../../support/readme";
 
 export const gitlabHost = "gitlab.example.org";
 export const bucketsUrl = "https://buckets.example.org";
@@ -79,8 +80,7 @@ const sections = {
 };
 
 /** A file of `docs/`. */
-export const docsFile = (name: string): string =>
-  readFileSync(path.join(root, "docs", name), "utf8");
+export const docsFile = (name: string): string => pageText(`docs/${name}`);
 
 const objectsIn = (text: string): readonly JsonObject[] =>
   parseAllDocuments(text)

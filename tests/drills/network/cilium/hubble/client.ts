@@ -9,11 +9,11 @@ import { blocksOf } from "../../../harness/runbooks/page";
 
 /** The words of the manual's command that starts with this text. */
 export function documentedCommand(start: string): readonly string[] {
-  const line = blocksOf("../features/hubble.md")
+  const line = blocksOf("../features/monitoring.md#hubble")
     .flatMap(({ content }) => content.split("\n"))
     .find((text) => text.startsWith(start));
   if (line === undefined)
-    throw new Error(`docs/features/hubble.md: no command starts with '${start}'`);
+    throw new Error(`docs/features/monitoring.md#hubble: no command starts with '${start}'`);
   return line.replace(/ *#.*/, "").split(" ");
 }
 
