@@ -122,7 +122,7 @@ bench: build $(PULUMI) $(if $(call is_one_of,lab readme,$(or $(value NAME),readm
 	@ROUNDS=$(call argument,ROUNDS,3) node start.js tests/drills/bench/main.ts $(call optional,NAME)
 
 .PHONY: schema
-schema: $(PACKAGES) ## write docs/reference/configuration.md, the editors' schema and the table of rules
+schema: $(PACKAGES) ## write docs/reference/configuration.md, the editors' schema, the types of the settings and the table of rules
 	@node start.js cli/schema/main.ts
 
 .PHONY: check

@@ -1,5 +1,4 @@
 import * as pulumi from "@pulumi/pulumi";
-import { z } from "zod";
 import { judgingOfRun } from "./judgingOfRun";
 import { ConfigError } from "./problems/configError";
 import { joinProblems } from "./joinProblems";
@@ -10,7 +9,7 @@ import { textFix } from "./problems/fix";
 import { placeholdersOfRun } from "./deployed/state/placeholdersOfRun";
 import type { Problem } from "./problems/problem";
 import { warn, wordForCode } from "./problems/wording";
-import { coreSchema, type Settings } from "./sections/settings";
+import type { Settings } from "./sections/settings";
 import { exportedResources } from "../base/pulumi/stackState";
 import { valueAt, valueAtPath } from "../base/values";
 import { copyProblems, rememberValid } from "./copiedSettings";
@@ -19,20 +18,9 @@ import { lateValues, throwProblems } from "./problems/inCode";
 import type { Platform } from "./platform";
 import { noteSecrets } from "./file/secretSettings";
 import { validateWith } from "./validate";
+import type { ClusterSettings } from "./writtenSettings";
 
-type Written = z.input<typeof coreSchema>;
-type Sites = NonNullable<Written["sites"]>;
-type Optional<Owner, Key extends keyof Owner> = Omit<Owner, Key> & Partial<Pick<Owner, Key>>;
-type Frozen<Value> = Value extends object
-  ? { readonly [Key in keyof Value]: Frozen<Value[Key]> }
-  : Value;
-
-/** The sections of a stack file, without the prefix `hybrid:`. docs/reference/configuration.md has the keys and defaults. */
-export type ClusterSettings = Frozen<
-  Omit<Written, "sites" | "policy"> & {
-    sites?: { vps?: Sites["vps"]; home?: Optional<Sites["home"], "proxmox"> };
-  }
->;
+export type { ClusterSettings };
 
 /** An entry of `nodes`. */
 export type WrittenNode = ClusterSettings["nodes"][number];

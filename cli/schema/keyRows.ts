@@ -1,17 +1,18 @@
 import { z } from "zod";
 import type { Features } from "../../platform/plans/feature";
 import { stackSchemaOf } from "../../platform/settings/schema";
-import { type Json, type JsonObject, isList, isObject, objectAt, textAt } from "../../base/json";
+import { type JsonObject, isList, isObject, objectAt, textAt } from "../../base/json";
 
-/** JSON schemas of the sections of a stack file, with defaults and descriptions. */
+/** JSON schema of all sections of a stack file, with defaults and descriptions. */
+export const stackJsonSchema = (features: Features): JsonObject =>
+  z.toJSONSchema(stackSchemaOf(features).sections, {
+    io: "input",
+    unrepresentable: "any",
+  }) as unknown as JsonObject;
+
+/** The same, by section. */
 export const sectionSchemas = (features: Features): JsonObject =>
-  objectAt(
-    z.toJSONSchema(stackSchemaOf(features).sections, {
-      io: "input",
-      unrepresentable: "any",
-    }) as unknown as Json,
-    "properties",
-  );
+  objectAt(stackJsonSchema(features), "properties");
 
 /** One key of a section. */
 export interface KeyRow {

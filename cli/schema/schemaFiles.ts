@@ -4,6 +4,7 @@ import { stackSchemaOf } from "../../platform/settings/schema";
 import type { JsonObject } from "../../base/json";
 import { features as allFeatures } from "../../platform/features";
 import { configurationReference } from "./configurationReference";
+import { settingTypes } from "./settingTypes";
 
 /** JSON schema of a stack file, for editors. */
 function stackFileSchema(features: Features): JsonObject {
@@ -40,4 +41,5 @@ export const generatedFiles = (
 ): Readonly<Record<string, string>> => ({
   "docs/reference/configuration.md": configurationReference(features),
   "config/stack.schema.json": `${JSON.stringify(stackFileSchema(features), undefined, 2)}\n`,
+  "config/writtenSettings.ts": settingTypes(features),
 });

@@ -30,7 +30,8 @@ import { warnOfArguments } from "./unreadSections";
 /** The arguments of HybridCluster. */
 export interface HybridClusterInputs {
   /** As in a stack file, or the result of `loadConfig()`. They are plain values, and no Outputs. */
-  readonly settings: ClusterSettings | Settings;
+  readonly settings: ClusterSettings;
+  /** Tokens and keys. Each can be an Output. Default: those of the stack's configuration. */
   readonly secrets?: ClusterSecrets | undefined;
   /** Default: a `PersistentAuth` named `<name>-auth` beside the cluster. */
   readonly auth?: PersistentAuth | undefined;

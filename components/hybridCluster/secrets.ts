@@ -3,11 +3,12 @@ import { namespace } from "../../config/file/configKeys";
 import type { BackupSecretKey, SecretKey, VaultSecretKey } from "../../config/names/coreSecrets";
 import { textFix } from "../../config/problems/fix";
 import { throwProblems } from "../../config/problems/inCode";
+import type { WrittenSecrets } from "../../config/writtenSettings";
 
 type Key = SecretKey | BackupSecretKey | VaultSecretKey | "dnsToken";
 
 /** By their keys in a stack file. One that is absent comes from `hybrid:<key>` of the stack's configuration. */
-export type ClusterSecrets = Readonly<Partial<Record<Key, pulumi.Input<string> | undefined>>>;
+export type ClusterSecrets = Pick<WrittenSecrets<pulumi.Input<string>>, Key>;
 
 export function secretIfSet(given: ClusterSecrets, key: Key): pulumi.Output<string> | undefined {
   const value = given[key];

@@ -125,7 +125,7 @@ const providerOwner = dnsLabel
 
 const provider = z.discriminatedUnion("name", [
   z.strictObject({
-    name: z.literal("cloudflare"),
+    name: z.literal("cloudflare").describe("Cloudflare hosts the zones. The secret is `dnsToken`."),
     zones: providerZones,
     ownerId: providerOwner,
     zoneIds: z
@@ -134,7 +134,11 @@ const provider = z.discriminatedUnion("name", [
       .describe("Ids of these zones. Required if the token is limited to them."),
   }),
   z.strictObject({
-    name: z.literal("rfc2136"),
+    name: z
+      .literal("rfc2136")
+      .describe(
+        "A name server that accepts dynamic updates hosts the zones. The secret is `dnsToken`.",
+      ),
     zones: providerZones,
     ownerId: providerOwner,
     server: addressOrName.describe("Primary name server of the zones."),

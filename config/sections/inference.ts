@@ -69,15 +69,17 @@ const commonSettings = {
 
 /** The proxy that authenticates clients. */
 const proxy = z.discriminatedUnion("kind", [
-  /** Authenticates API keys and limits each client. */
   z.strictObject({
-    kind: z.literal("nginx"),
+    kind: z.literal("nginx").describe("nginx authenticates API keys and limits each client."),
     limits: limits.prefault({}).describe("Limits of each client."),
     ...commonSettings,
   }),
-  /** Authenticates API keys. It cannot limit clients, which the stack file must state. */
   z.strictObject({
-    kind: z.literal("caddy"),
+    kind: z
+      .literal("caddy")
+      .describe(
+        "Caddy authenticates API keys. It cannot limit clients, which `limits` must state.",
+      ),
     limits: z
       .literal("none", {
         error: "'none', because Caddy cannot limit clients (kind 'nginx' can)",
@@ -91,9 +93,10 @@ const proxy = z.discriminatedUnion("kind", [
       .describe("Timeout for receiving a whole request, including model uploads."),
     ...commonSettings,
   }),
-  /** Authenticates users through an identity provider, without API keys. */
   z.strictObject({
-    kind: z.literal("oauth2-proxy"),
+    kind: z
+      .literal("oauth2-proxy")
+      .describe("oauth2-proxy authenticates users through an identity provider, without API keys."),
     issuerUrl: z
       .url({ protocol: /^https$/, error: "an https:// URL" })
       .optional()

@@ -37,7 +37,7 @@ export const hetznerLocation = z.enum(["ash", "hil", "fsn1", "nbg1", "hel1", "si
 
 const vpsNode = z.strictObject({
   ...commonSettings,
-  site: z.literal("vps"),
+  site: z.literal("vps").describe("A server at Hetzner."),
   serverType: z
     .enum(Object.keys(serverTypes) as [keyof typeof serverTypes])
     .describe("Hetzner server type."),
@@ -120,7 +120,7 @@ const vmId = z.int().min(100).max(999_999_999);
 
 const homeNode = z.strictObject({
   ...commonSettings,
-  site: z.literal("home"),
+  site: z.literal("home").describe("A VM of Proxmox, or an existing machine, in the home network."),
   address: ipv4.describe("Static address in the home network."),
   host: proxmoxNode
     .optional()
@@ -130,7 +130,9 @@ const homeNode = z.strictObject({
   // The type has the key in every home node, because the code of owners reads it. Ask `isVm` first.
   vmId: vmId
     .optional()
-    .describe("Id of the VM in Proxmox. Required without `machine`.") as unknown as typeof vmId,
+    .describe("Id of the VM in Proxmox. Required without `machine`.") as unknown as z.ZodDefault<
+    typeof vmId
+  >,
   machine: machineSchema
     .optional()
     .describe(

@@ -188,9 +188,12 @@ const vpsSite = z.strictObject({
     .describe("MTU of the public interface: 1500, or 1450 on a private network."),
   image: z
     .discriminatedUnion("source", [
-      /** A snapshot of the Talos disk image. Without `id`, the program looks it up by its labels. */
       z.strictObject({
-        source: z.literal("snapshot"),
+        source: z
+          .literal("snapshot")
+          .describe(
+            "A snapshot of the Talos disk image. Without `id`, the program looks it up by its labels.",
+          ),
         id: z
           .int()
           .positive()
@@ -199,9 +202,10 @@ const vpsSite = z.strictObject({
             "Id of the snapshot. Default: the newest one whose labels have this Talos version and schematic.",
           ),
       }),
-      /** A public Talos ISO, which must be detached after the installation. */
       z.strictObject({
-        source: z.literal("iso"),
+        source: z
+          .literal("iso")
+          .describe("A public Talos ISO, which must be detached after the installation."),
         name: z
           .string()
           .regex(
@@ -293,7 +297,7 @@ const homeSite = z.strictObject({
     .optional()
     .describe(
       "The Proxmox API, hosts and datastores. Required with a VM.",
-    ) as unknown as typeof proxmox,
+    ) as unknown as z.ZodDefault<typeof proxmox>,
   extensions: z
     .array(extension)
     .default(["siderolabs/qemu-guest-agent"])
@@ -365,9 +369,11 @@ export const coreSchema = z.strictObject({
       // The type has the key in every stack: see `absentKeys.ts`.
       home: homeSite
         .optional()
-        .describe("The home site. Required with a home node.") as unknown as typeof homeSite,
+        .describe("The home site. Required with a home node.") as unknown as z.ZodDefault<
+        typeof homeSite
+      >,
     })
-    .prefault({} as never)
+    .prefault({})
     .describe("The Hetzner location and image; the home LAN and its Proxmox hosts."),
   nodes: z.array(nodeSchema).min(1).describe("The nodes of the cluster."),
   certificates: certificatesSchema.describe("The certificate authority of the shared Gateway."),

@@ -14,9 +14,8 @@ export const vaultRedirectUris = [
 ] as const;
 
 const storage = z.discriminatedUnion("backend", [
-  /** Each pod stores all data on a local-path volume. */
   z.strictObject({
-    backend: z.literal("raft"),
+    backend: z.literal("raft").describe("Each pod stores all data on a local-path volume."),
     sizeGiB: z
       .int()
       .min(1)
@@ -32,12 +31,12 @@ const storage = z.discriminatedUnion("backend", [
         "Raft timing: minimum number of seconds until followers detect the loss of the leader. 1 suits a single data centre.",
       ),
   }),
-  /**
-   * An external PostgreSQL; its URL is the secret `vaultPostgresUrl`. Vault is unavailable while the database
-   * is down. The program does not back it up.
-   */
   z.strictObject({
-    backend: z.literal("postgresql"),
+    backend: z
+      .literal("postgresql")
+      .describe(
+        "An external PostgreSQL; its URL is the secret `vaultPostgresUrl`. Vault is unavailable while the database is down. The program does not back it up.",
+      ),
     table: z
       .string()
       .regex(/^[a-z_][a-z0-9_]{0,62}$/, "the name of a table such as 'vault_kv_store'")
@@ -48,30 +47,45 @@ const storage = z.discriminatedUnion("backend", [
   }),
 ]);
 
-/** The transit engine of an external Vault or OpenBao. The secret is `vaultTransitToken`. */
+const staticKey = z.strictObject({
+  by: z
+    .literal("static")
+    .describe("A key that `hybrid` creates and keeps in its state. Only OpenBao supports it."),
+});
 const transit = z.strictObject({
-  by: z.literal("transit"),
+  by: z
+    .literal("transit")
+    .describe(
+      "The transit engine of an external Vault or OpenBao. The secret is `vaultTransitToken`.",
+    ),
   address: httpsUrl.describe("URL of a Vault or OpenBao outside this cluster."),
   keyName: dnsLabel.describe("Name of the transit key."),
   mountPath: dnsLabel.default("transit").describe("Mount path of the transit engine."),
 });
-/** The secrets are `vaultAwsAccessKeyId` and `vaultAwsSecretAccessKey`. */
 const awskms = z.strictObject({
-  by: z.literal("awskms"),
+  by: z
+    .literal("awskms")
+    .describe(
+      "A key of AWS KMS. The secrets are `vaultAwsAccessKeyId` and `vaultAwsSecretAccessKey`.",
+    ),
   region: dnsLabel.describe("AWS region of the key."),
   kmsKeyId: z.string().min(1).describe("Id of the AWS KMS key."),
 });
-/** The secret is `vaultGcpCredentials`, the JSON of a service account. */
 const gcpckms = z.strictObject({
-  by: z.literal("gcpckms"),
+  by: z
+    .literal("gcpckms")
+    .describe(
+      "A key of Google Cloud KMS. The secret is `vaultGcpCredentials`, the JSON of a service account.",
+    ),
   project: z.string().min(1).describe("Google Cloud project."),
   region: z.string().min(1).describe("Location of the key ring."),
   keyRing: z.string().min(1).describe("Name of the key ring."),
   cryptoKey: z.string().min(1).describe("Name of the key in that ring."),
 });
-/** The secret is `vaultAzureClientSecret`. */
 const azurekeyvault = z.strictObject({
-  by: z.literal("azurekeyvault"),
+  by: z
+    .literal("azurekeyvault")
+    .describe("A key of Azure Key Vault. The secret is `vaultAzureClientSecret`."),
   tenantId: z.guid("a tenant id (GUID)").describe("Tenant id."),
   clientId: z.guid("a client id (GUID)").describe("Client id of the application."),
   vaultName: z.string().min(1).describe("Name of the key vault."),
@@ -91,19 +105,20 @@ const unsealKeys = {
 
 /** The unseal method of a starting pod. */
 const unseal = z.discriminatedUnion("by", [
-  /** A key that `hybrid` creates and keeps in its state. Only OpenBao supports it. */
-  z.strictObject({ by: z.literal("static"), ...unsealKeys }),
+  staticKey.extend(unsealKeys),
   transit.extend(unsealKeys),
   awskms.extend(unsealKeys),
   gcpckms.extend(unsealKeys),
   azurekeyvault.extend(unsealKeys),
-  /** Key shares that people enter after each start of a pod. */
-  z.strictObject({ by: z.literal("shamir"), ...unsealKeys }),
+  z.strictObject({
+    by: z.literal("shamir").describe("Key shares that people enter after each start of a pod."),
+    ...unsealKeys,
+  }),
 ]);
 
 /** Previous unseal methods. A migration from `shamir` needs no setting. */
 const formerUnseal = z.discriminatedUnion("by", [
-  z.strictObject({ by: z.literal("static") }),
+  staticKey,
   transit,
   awskms,
   gcpckms,

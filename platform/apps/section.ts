@@ -17,6 +17,7 @@ import {
   texts,
   variableLists,
 } from "../../config/sections/values/spellings";
+import type { AppsEntry } from "../../config/writtenSettings";
 import { isRecord } from "../../base/values";
 
 const containerPath = z
@@ -46,22 +47,53 @@ const memory = z.int().min(8).max(1_048_576);
 
 const secret = z.union(
   [
-    z.strictObject({ generate: z.int().min(16).max(128) }),
-    z.strictObject({ config: configKey }),
-    z.strictObject({ vault: z.string().regex(/^(?!\.\.|\.$)[A-Za-z0-9._/#-]{1,253}$/) }),
-    z.strictObject({ app: dnsLabel, secret: variableName }),
-    z.strictObject({ bcrypt: variableName }),
-    z.strictObject({ inference: z.literal("client") }),
+    z.strictObject({
+      generate: z
+        .int()
+        .min(16)
+        .max(128)
+        .describe(
+          "Length of a random text, which stays the same until you change its number in `hybrid:keyNumbers`.",
+        ),
+    }),
+    z.strictObject({
+      config: configKey.describe("Key of the value, stored by `hybrid secret set apps:<key>`."),
+    }),
+    z.strictObject({
+      vault: z
+        .string()
+        .regex(/^(?!\.\.|\.$)[A-Za-z0-9._/#-]{1,253}$/)
+        .describe("Key in the secret `services/<name>` of Vault (docs/applications/secrets.md)."),
+    }),
+    z.strictObject({
+      app: dnsLabel.describe("Name of the application that has the secret."),
+      secret: variableName.describe("Variable of that secret in that application."),
+    }),
+    z.strictObject({
+      bcrypt: variableName.describe(
+        "Variable of the generated secret whose bcrypt hash is the value.",
+      ),
+    }),
+    z.strictObject({
+      inference: z
+        .literal("client")
+        .describe("The API key of the client `default` of the language models."),
+    }),
   ],
   "{generate: <length from 16 to 128>}, {config: <key>}, {vault: <key>}, {app: <name>, secret: <variable>}, {bcrypt: <variable>} or {inference: client}",
 );
 const secrets = z.record(variableName.max(253), secret);
 
-// Loading replaces `{file: …}` by the text of the file, so components and TypeScript programs have texts only.
+// Loading replaces `{file: …}` by the text of the file, so components have texts only.
 const fileContent = z.union(
-  [z.string().max(900_000), z.strictObject({ file: z.string().min(1) })],
+  [
+    z.string().max(900_000),
+    z.strictObject({
+      file: z.string().min(1).describe("Path of a file in the project, whose text is the content."),
+    }),
+  ],
   "a text of at most 900000 characters, or {file: <path>}",
-) as unknown as z.ZodString;
+) as unknown as z.ZodType<string, string | { file: string }>;
 
 const variableValue = z.union([z.string(), z.number(), z.boolean()], "a string");
 
@@ -535,10 +567,19 @@ export const appSchema = entry
   .overwrite((app) => (app.name || app.use === undefined ? app : { ...app, name: app.use }))
   .overwrite((app) => (app.access === "home" ? { ...app, site: app.site ?? "home" } : app));
 
+/** A variable as Kubernetes lists it. */
+interface ListedVariable {
+  /** Name of the variable. */
+  readonly name: string;
+  /** Value of the variable. */
+  readonly value: string;
+}
+
 type OtherForms<Key, Value> =
   | (Value extends number | boolean ? string : never)
   | (Value extends readonly string[] ? string : never)
-  | (Key extends "env" ? readonly (string | { name: string; value: string })[] : never)
+  | (Key extends "env" ? readonly (string | ListedVariable)[] : never)
+  | (Key extends "database" ? true : never)
   | (Key extends "ports" ? readonly (string | number)[] : never);
 
 /** A value with the other forms that `cleanForm` understands. */
@@ -548,16 +589,8 @@ type Written<Value, Key = never> =
 
 /** An application in TypeScript, with each value in its clean form. */
 export type AppInput = z.input<typeof entry>;
-/** An application as its owner writes it in TypeScript. */
-export type WrittenApp = Written<AppInput> & {
-  /** In TypeScript, the key of a feature can only be `false`. */
-  readonly database?: unknown;
-  readonly bucket?: false;
-  readonly login?: unknown;
-  readonly scaleToZero?: unknown;
-  readonly subscribe?: unknown;
-  readonly sendsEvents?: unknown;
-};
+/** An application as its owner writes it for `App`. There, the key of a feature can only be `false`. */
+export type WrittenApp = Written<AppsEntry>;
 export type AppSettings = z.infer<typeof appSchema>;
 
 /** @param app the schema of an entry, which features extend */

@@ -50,6 +50,7 @@ import { markEncryptedTexts } from "./encryptedTexts";
 export interface AppArgs {
   /** As an entry of `hybrid:apps`. */
   readonly app: WrittenApp;
+  /** The member `settings` of the HybridCluster. */
   readonly settings: Pick<
     Settings,
     "appBackups" | "apps" | "dns" | "gateway" | "sharedStorage" | "vault"
