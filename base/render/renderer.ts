@@ -1,8 +1,9 @@
 import path from "node:path";
 import { stripVTControlCharacters } from "node:util";
-import { run } from "../processes";
+import type { run } from "../processes";
 import { spellingsOf } from "./credentials";
 import { RenderError, RenderFailure } from "./errors";
+import { runInstalled } from "./installer";
 import { limits, mebibyte } from "./limits";
 
 export interface RenderOptions {
@@ -69,7 +70,7 @@ export async function runRenderer(
   const env = { ...(isAsProvider ? process.env : isolatedEnvironment(scratch)), ...variables };
   const overflow = new AbortController();
   let outputLength = 0;
-  const { code, stdout, stderr, isTimedOut } = await (options.run ?? run)(program, args, {
+  const { code, stdout, stderr, isTimedOut } = await (options.run ?? runInstalled)(program, args, {
     cwd: directory,
     env,
     input,

@@ -24,8 +24,6 @@ export interface RunFact {
   readonly monthlyEuros?: number;
   /** The sum of the other items, if some have none. */
   readonly leastEuros?: number;
-  /** The policy pack needs this program to render a chart or a directory. */
-  readonly missingProgram?: string;
   /** A line that names a value of the program which an override newly replaces or removes. */
   readonly override?: string;
   /** A node whose VM is on another Proxmox host than the state has. */

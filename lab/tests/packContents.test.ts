@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { symlink } from "node:fs/promises";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -10,13 +11,15 @@ import { objectsAt, textAt } from "../../base/json";
 import { outputOf } from "../../base/processes";
 import { secretSignature, signatureKey } from "../../base/pulumi/engineValues";
 import { resourceType } from "../../base/pulumi/resourceTypes";
-import { factsVariable } from "../../config/run/runFacts";
+import { serveRenderers } from "../../cli/commands/preview/renderers";
+import { installerVariable } from "../../base/render/installer";
 import { downloadsVariable } from "../../base/render/downloads";
 import { setCurrentStack } from "../../policies/engine/currentStack";
 import { toolDirectory } from "../../simulation/installation";
 import { offeredIn } from "../../tests/policies/permissions";
 import { registryContent, sendContent } from "../../tests/support/chartRegistry";
 import { costIn, messagesOn, refusing } from "../../tests/support/packVerdict";
+import { fakeContext } from "../../tests/support/runHybrid";
 import { type Subject, unknown, urnOf } from "../../tests/support/violationsOf";
 import { chartModel } from "../kubernetes/models";
 
@@ -380,11 +383,23 @@ describe("what cannot be rendered", () => {
     expect(await doubtsOn(v3({ path: notes, transformations: [{}] }))).toContain("transformations");
   });
 
-  it("is named without Helm, which `hybrid preview` then installs", async () => {
-    setUp({ PATH: directory, [factsVariable]: at("facts") });
+  it("is named without Helm", async () => {
+    setUp({ PATH: directory });
 
     expect(await doubtsOn(release({ chart: notes }))).toContain("helm is not installed");
-    expect(readFileSync(at("facts"), "utf8")).toContain('{"missingProgram":"helm"}');
+  });
+
+  it("is rendered in the same run if `hybrid preview` installs the missing Helm", async () => {
+    const bin = mkdtempSync(at("bin-"));
+    const prepare = jest.fn(({ tools: [name = ""] }: { tools: readonly string[] }) =>
+      symlink(path.join(toolDirectory, name), path.join(bin, name)),
+    );
+    const { terminal, interruption } = fakeContext();
+    using installer = await serveRenderers({ prepare, terminal, interruption });
+    setUp({ PATH: bin, [installerVariable]: String(installer.port) });
+
+    expect(await doubtsOn(release({ chart: notes }))).toBe("");
+    expect(prepare.mock.calls).toEqual([[{ tools: ["helm"] }]]);
   });
 });
 

@@ -27,12 +27,30 @@ function disableDebugLogs(home: string): void {
 export const pluginFile = (home: string, name: PluginName): string =>
   path.join(home, "plugins", `resource-${name}-v${pins[name].version}`, `pulumi-resource-${name}`);
 
-/** Makes the engine start a command as the pinned version of a plugin. */
-export function installPlugin(home: string, name: PluginName, command: readonly string[]): void {
+const execLine = (command: readonly string[]): string =>
+  `exec ${command.map(shellQuote).join(" ")} "$@"`;
+
+function writePlugin(home: string, name: PluginName, lines: readonly string[]): void {
   const file = pluginFile(home, name);
   // This file marks an incomplete installation.
   rmSync(`${path.dirname(file)}.partial`, { force: true });
-  replaceFile(file, `#!/bin/sh\nexec ${command.map(shellQuote).join(" ")} "$@"\n`, 0o755);
+  replaceFile(file, ["#!/bin/sh", ...lines, ""].join("\n"), 0o755);
+}
+
+/** Makes the engine start a command as the pinned version of a plugin. */
+export function installPlugin(home: string, name: PluginName, command: readonly string[]): void {
+  writePlugin(home, name, [execLine(command)]);
+}
+
+/** Environment variable of an engine, with the port of `hostPlugins`. */
+export const pluginHostVariable = "HYBRID_PLUGIN_HOST_PORT";
+
+/** Asks the host for a provider, and prints its port. Without a host, or without Bash, the script goes on. */
+function hostLine(args: readonly string[]): string {
+  const port = `$${pluginHostVariable}`;
+  const request = `exec <>/dev/tcp/127.0.0.1/${port} && printf '%s\\n' "$0" >&0 && exec cat`;
+  const command = execLine(["bash", "-c", request, JSON.stringify(args)]);
+  return `[ -n "${port}" ] && command -v bash >/dev/null && ${command}`;
 }
 
 export interface Installation {
@@ -40,7 +58,7 @@ export interface Installation {
   readonly home: string;
   /** Directory of the simulated world; default: below `home`. */
   readonly world?: string;
-  /** The program that serves the plugins; default: `simulation/plugins/main.ts`. */
+  /** The program that serves the plugins; default: `simulation/plugins/main.ts`, or the host of `pluginHostVariable`. */
   readonly plugins?: string;
 }
 
@@ -52,7 +70,7 @@ export interface Installation {
 export function installPlugins({
   home,
   world = path.join(home, "world"),
-  plugins = "simulation/plugins/main.ts",
+  plugins,
 }: Installation): string {
   if (path.resolve(home) === path.join(homedir(), ".pulumi")) {
     throw new Error(
@@ -60,13 +78,9 @@ export function installPlugins({
     );
   }
   for (const name of pluginNames) {
-    installPlugin(home, name, [
-      nodeProgram(),
-      ...program(plugins),
-      name,
-      pins[name].version,
-      world,
-    ]);
+    const args = [name, pins[name].version, world];
+    const command = [nodeProgram(), ...program(plugins ?? "simulation/plugins/main.ts"), ...args];
+    writePlugin(home, name, [...(plugins ? [] : [hostLine(args)]), execLine(command)]);
   }
   disableDebugLogs(home);
   return world;

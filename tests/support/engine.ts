@@ -3,7 +3,6 @@ import { symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse } from "yaml";
-import { pluginNames, plugins } from "../../catalog/plugins";
 import { provideSnapshot } from "../../cli/commands/preview/simulatedSnapshot";
 import { run } from "../../base/processes";
 import { withCheckpointsFor } from "../../base/pulumi/checkpoints";
@@ -13,7 +12,7 @@ import { dummySecrets, encryptionSaltOf, stackFileYaml } from "../../simulation/
 import { encryptSecrets } from "../../simulation/engine/encryptSecrets";
 import { offlineEnvironment } from "../../simulation/engine/offlineEnvironment";
 import { Inventory, type Item } from "../../simulation/plugins/inventory";
-import { installPlugin, installPlugins } from "../../simulation/plugins/install";
+import { installPlugins, pluginHostVariable } from "../../simulation/plugins/install";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
 import { Store } from "../../simulation/store";
@@ -83,18 +82,8 @@ function fixtureDirectory(fixture: string): ProgramDirectory {
   };
 }
 
-/** Replaces the plugins by connections to `pluginHost.ts`, if Jest has started it. */
-function usePluginHost(home: string, world: string): void {
-  const port = process.env["TEST_PLUGIN_HOST_PORT"];
-  if (port === undefined) return;
-  const script = `exec <>/dev/tcp/127.0.0.1/${port} && echo "$0" >&0 && exec cat`;
-  for (const name of pluginNames) {
-    const args = JSON.stringify([name, plugins[name].version, world]);
-    installPlugin(home, name, ["bash", "-c", script, args]);
-  }
-}
-
-/** Only Jest's project `engine` has it. */
+/** Only Jest's project `engine` has the ports of `pluginHost.ts`. */
+const pluginHostPort = process.env["TEST_PLUGIN_HOST_PORT"];
 const transitPort = process.env["TEST_TRANSIT_PORT"];
 
 /** A program on the real engine, with stand-in providers and a state of its own. */
@@ -108,10 +97,10 @@ export class EngineProject {
     const home = path.join(this.#directory, "home");
     mkdirSync(this.stateDirectory);
     this.world = new Store(installPlugins({ home }));
-    usePluginHost(home, this.world.directory);
     this.#env = {
       ...offlineEnvironment(root, { home, state: this.stateDirectory }, process.env),
       ...(transitPort !== undefined && transitVariables(transitPort)),
+      [pluginHostVariable]: pluginHostPort,
       NO_COLOR: "1",
     };
     mkdirSync(this.#programDirectory);

@@ -1,3 +1,4 @@
+// @lazyImports
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { formatProblem } from "../../../config/problems/configError";
@@ -16,9 +17,11 @@ import { policyKey } from "../../../policies/engine/stackFileLine";
 import { dummyStackFile, refuseSecretsInClear } from "../../../simulation/engine/dummyStack";
 import { offlinePreviewVariable } from "../../../config/run/simulatedRun";
 import { offlineEnvironment } from "../../../simulation/engine/offlineEnvironment";
-import { installPlugins } from "../../../simulation/plugins/install";
+import { hostPlugins } from "../../../simulation/plugins/host";
+import { installPlugins, pluginHostVariable } from "../../../simulation/plugins/install";
 import { Store } from "../../../simulation/store";
 import { withTemporaryFolder } from "../../../base/temporaryFolder";
+import { installerVariable } from "../../../base/render/installer";
 import { replaceFile } from "../../../base/replaceFile";
 import { migratesVariable } from "../../../migrations/steps";
 import { Progress } from "../../base/terminal/progress";
@@ -30,7 +33,7 @@ import { guardPlan } from "../../deploy/up/guard";
 import type { StackContext } from "../../stack/context";
 import { checkBeforePreview } from "./checks";
 import { offlineStackSalt } from "./offlineStack";
-import { hasRenderers, installMissedRenderers } from "./renderers";
+import { serveRenderers } from "./renderers";
 import { provideSnapshot } from "./simulatedSnapshot";
 import { summaryOf } from "./summary";
 
@@ -56,30 +59,11 @@ export const outputOptions: readonly string[] = [
   "--event-log",
 ];
 
-const textIfAny = (file: string): string => (existsSync(file) ? readFileSync(file, "utf8") : "");
+/** Whether options of `pulumi preview` replace values of the stack file. */
+const setsConfig = (options: readonly string[]): boolean =>
+  options.some((option) => /^(-c|--config)/.test(option));
 
-/** Runs `pulumi preview` with its own output. That waits for the end if a missing program can cause a second run. */
-async function showEngineOutput(
-  context: Context,
-  command: readonly string[],
-  env: NodeJS.ProcessEnv,
-): Promise<number> {
-  const engine = context.pulumi.with({ env, interrupts: "program" });
-  const shown = engine.with({ stdio: ["ignore", "inherit", "inherit"] });
-  if (hasRenderers(env)) return (await shown.run(command)).code;
-  return withTemporaryFolder("preview", async (folder) => {
-    const facts = path.join(folder, "facts.json");
-    const { streams } = context.terminal;
-    const first = await new Progress({ screen: streams.stderr }).phase(
-      `previewing ${context.stack}`,
-      () => engine.with({ env: { ...env, [factsVariable]: facts } }).run(command),
-    );
-    if (await installMissedRenderers(context, facts)) return (await shown.run(command)).code;
-    streams.stdout.write(first.stdout);
-    streams.stderr.write(first.stderr);
-    return first.code;
-  });
-}
+const textIfAny = (file: string): string => (existsSync(file) ? readFileSync(file, "utf8") : "");
 
 /**
  * Runs `pulumi preview` with the policy pack, and prints a summary in place of the engine's output.
@@ -91,41 +75,39 @@ async function runPreview(
   context: Context,
   options: readonly string[],
   settings: Settings | undefined,
-  { args = [], env = process.env, isLive = false, summaryFile }: Run,
+  { args = [], env: givenEnv = process.env, isLive = false, summaryFile }: Run,
 ): Promise<number> {
   const { directory: root, stack, interruption, terminal, pulumi, progress } = context;
   interruption.throwIfAborted();
   const command = ["preview", ...args, "--policy-pack", path.join(root, "policies"), ...options];
+  using installer = await serveRenderers(context);
+  const env = { ...givenEnv, [installerVariable]: String(installer.port) };
   const engine = pulumi.with({ env, interrupts: "program" });
   if (options.some((option) => outputOptions.includes(option)))
-    return showEngineOutput(context, command, env);
+    return (await engine.with({ stdio: ["ignore", "inherit", "inherit"] }).run(command)).code;
   const file = readParsedStack(root, path.basename(stack), features);
   const { config, problems } = file;
   const policy = parseSection(config[policyKey]) as Json | undefined;
   // Standard output has only the result.
   const display = new Progress({ screen: terminal.streams.stderr });
-  return withTemporaryFolder("preview", async (folder) => {
+  return await withTemporaryFolder("preview", async (folder) => {
     const [log, facts] = [path.join(folder, "events.json"), path.join(folder, "facts.json")];
     const isGuarded = isLive && summaryFile !== undefined;
-    const preview = () =>
-      display.phase(`previewing ${stack}`, () =>
-        engine
-          .with({
-            env: {
-              ...env,
-              [factsVariable]: facts,
-              [migratesVariable]: "true",
-              PULUMI_DEBUG_COMMANDS: "true",
-              PULUMI_ENABLE_STREAMING_JSON_PREVIEW: "false",
-            },
-          })
-          .run([...command, "--event-log", log, ...(isGuarded ? ["--json", "--show-sames"] : [])]),
-      );
-    const first = await preview();
-    const isRepeated = await installMissedRenderers(context, facts);
-    const { code, stdout, stderr, output } = isRepeated ? await preview() : first;
+    const { code, stdout, stderr, output } = await display.phase(`previewing ${stack}`, () =>
+      engine
+        .with({
+          env: {
+            ...env,
+            [factsVariable]: facts,
+            [migratesVariable]: "true",
+            PULUMI_DEBUG_COMMANDS: "true",
+            PULUMI_ENABLE_STREAMING_JSON_PREVIEW: "false",
+          },
+        })
+        .run([...command, "--event-log", log, ...(isGuarded ? ["--json", "--show-sames"] : [])]),
+    );
     const read = readEvents(textIfAny(log), parseFacts(textIfAny(facts)));
-    const isOfFile = isLive && !options.some((option) => /^(-c|--config)/.test(option));
+    const isOfFile = isLive && !setsConfig(options);
     const events = isOfFile ? await withEditedKeys({ pulumi, directory: root, stack }, read) : read;
     const report = previewReport(
       stack,
@@ -179,7 +161,7 @@ export async function previewRunningStack(
   const settings = await checkBeforePreview(
     decryptSettings(root, stack, written, features),
     { stack, terminal },
-    { isLive: true, readState: state.resourcesNow },
+    { isLive: true, readState: state.resourcesNow, setsConfig: setsConfig(options) },
   );
   return runPreview(context, options, settings, { isLive: true, summaryFile });
 }
@@ -201,7 +183,10 @@ export async function offlinePreview(
   checkWithEngine(stack, written);
   const text = decryptSettings(root, stack, written, features);
   refuseSecretsInClear(text, stack, features);
-  const settings = await checkBeforePreview(text, context, { isLive: false });
+  const settings = await checkBeforePreview(text, context, {
+    isLive: false,
+    setsConfig: setsConfig(options),
+  });
   const work = path.join(root, ".lab", "preview");
   const directories = { home: path.join(work, "home"), state: path.join(work, "stacks", stack) };
   const world = new Store(installPlugins(directories));
@@ -209,9 +194,11 @@ export async function offlinePreview(
     provideSnapshot(world, text);
   });
   world.close();
+  using plugins = await hostPlugins(work);
   const env = {
     ...offlineEnvironment(root, directories, process.env),
     [offlinePreviewVariable]: "true",
+    [pluginHostVariable]: String(plugins.port),
   };
 
   const configFile = path.join(work, `${stack}.config.yaml`);

@@ -1,12 +1,14 @@
+// @lazyImports
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { messageOf } from "../../../base/messageOf";
 import { packageDirectory } from "../../../base/root";
+import { ConfigError } from "../../../config/problems/configError";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";
 import { checkPolicyConfigFiles } from "./policyConfigFile";
 import { previewRunningStack, offlinePreview, outputOptions } from "./previewStack";
-import { unfinishedSummary } from "./summary";
+import { refusedSummary, unfinishedSummary } from "./summary";
 
 type Options = Readonly<
   Record<"live" | "diff" | "json" | "skipTypes", boolean> & { summary?: string | undefined }
@@ -76,5 +78,11 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
   }
   beginSummary(invocation);
   if (!options.skipTypes && (await hasTypeErrors(invocation))) return exitCodes.failure;
-  return (await timedPreview(invocation)) === 0 ? exitCodes.success : exitCodes.failure;
+  try {
+    return (await timedPreview(invocation)) === 0 ? exitCodes.success : exitCodes.failure;
+  } catch (error) {
+    if (error instanceof ConfigError && options.summary !== undefined)
+      writeFileSync(options.summary, refusedSummary(invocation.stack, error.message));
+    throw error;
+  }
 }

@@ -63,6 +63,10 @@ function errorText(errors: readonly string[]): string {
   return [...paths, "The log of the preview has the messages."].join("\n");
 }
 
+/** For a stack file that is refused before the engine starts. */
+export const refusedSummary = (stack: string, error: string): string =>
+  heading(stack, "refused") + block("Errors", errorText([error]));
+
 /** The result of a preview in Markdown, for a pull request. */
 export function summaryOf({
   stack,

@@ -4,7 +4,6 @@ import { messageOf } from "../../../base/messageOf";
 import { MissingProgramError } from "../../../base/processes";
 import { unknownValue } from "../../../base/pulumi/engineValues";
 import { resourceType } from "../../../base/pulumi/resourceTypes";
-import { reportFact } from "../../../config/run/runFacts";
 import { kindsDefinedBy } from "../../../base/render/definedKinds";
 import { RenderError, RenderFailure } from "../../../base/render/errors";
 import { renderDirectory } from "../../../base/render/kustomize";
@@ -98,7 +97,6 @@ export async function lookInside(
     const { objects, ...rest } = await render(source, context);
     return withInside({ isRendered: true, ...rest }, { objs: objects });
   } catch (error) {
-    if (error instanceof MissingProgramError) reportFact({ missingProgram: error.program });
     // Not thrown: the other rules still give their verdict, and a repair goes on.
     const failure = accidentIn(error);
     const doubt = `it is not rendered (${failure?.problem ?? problemOfError(error)})`;

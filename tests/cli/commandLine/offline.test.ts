@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { exampleText } from "../../support/examples";
@@ -45,6 +45,30 @@ it("hybrid preview hands its options to the engine, and fails with it", async ()
   expect(calls).toEqual([
     expect.stringMatching(/^pulumi preview .*--stack main --policy-pack \S+ --show-sames /),
   ]);
+});
+
+describe("hybrid preview of a stack file with a misspelt key", () => {
+  const text = fakeStackFile().replace("hybrid:cluster:", "hybrid:claster: {}\n  hybrid:cluster:");
+  const preview = (line: string, directory = fakeProject({ "Pulumi.main.yaml": text })) =>
+    runHybrid(line, {
+      directory,
+      env: { PULUMI_CONFIG_PASSPHRASE: "" },
+      programs: { pulumi: () => ({}) },
+    });
+
+  it.each(["preview", "preview --live"])("%s stops before the engine", async (line) => {
+    const directory = fakeProject({ "Pulumi.main.yaml": text });
+    const summary = path.join(directory, "verdict.md");
+    const { code, output, calls } = await preview(`${line} --summary ${summary}`, directory);
+    expect([code, calls]).toEqual([2, []]);
+    expect(output).toMatch(/Pulumi\.main\.yaml has 1 problem:\n {2}hybrid:claster: /);
+    expect(readFileSync(summary, "utf8")).toMatch(/: refused\n[^]* hybrid:claster\n/);
+  });
+
+  it("leaves the verdict to the program if an option replaces the file", async () => {
+    const { calls } = await preview("preview --live -- --config-file other.yaml");
+    expect(calls).toEqual([expect.stringMatching(/^pulumi preview /)]);
+  });
 });
 
 it.each([
