@@ -60,6 +60,7 @@ function misplaced(key: string, platform: Platform): readonly Problem[] {
 
 /**
  * Completes and checks settings as those of a stack file. Validated ones stay as they are, and are checked again if changed.
+ * The checks that count TalosNodes are left to `withAddedWorkers`.
  *
  * @throws ConfigError with all problems
  */
@@ -87,7 +88,10 @@ export function validatedSettings(given: ClusterSettings | Settings, platform: P
     );
   sections["cluster"] = withDeployedVersions(sections["cluster"], stack, resourcesOfCluster, warn);
   const judging = judgingOfRun();
-  const { settings, problems, warnings } = validateWith(platform, sections, judging);
+  const { settings, problems, warnings } = validateWith(platform, sections, {
+    ...judging,
+    awaitsWorkers: true,
+  });
   const found = locate([
     ...warnings,
     ...problems,

@@ -1,4 +1,5 @@
 import { type RemovedKey, withoutRemovedKeys } from "../migrations/stackFile/removedKeys";
+import { withAddedWorkers } from "./addedWorkers";
 import { checksWith, forChecks } from "./checks";
 import type { PartialSettings } from "./checks/common/check";
 import { type Judging, judgeFindings } from "./checks/common/judgeFindings";
@@ -13,7 +14,6 @@ import type { Platform, Schemas, Sections } from "./platform";
 import { removalFix } from "./problems/fix";
 import { isError, type Problem } from "./problems/problem";
 import { withSettledFixes } from "./problems/settledFixes";
-import { namingWorkers } from "./problems/workerPaths";
 import { withAbsentHome } from "./sections/absentKeys";
 import { exemptionsIn } from "./sections/policy";
 import { coreSchema, type CoreSettings, type Settings } from "./sections/settings";
@@ -25,41 +25,19 @@ export type ValidationResult = { readonly warnings: readonly Problem[] } & (
   | { readonly settings?: undefined; readonly problems: readonly Problem[] }
 );
 
-/** All sections but those of the features. */
-export const coreSections = (sections: Sections): Sections =>
-  Object.fromEntries(Object.entries(sections).filter(([key]) => key in coreSchema.shape));
-
 export interface ValidationOptions extends Judging {
   /** The argument `node` of each TalosNode, as it is written. The checks count them, and the result has them. */
   readonly addedWorkers?: readonly unknown[];
 }
 
-/** Takes the last entries out of `nodes`. While the schema is applied, the added workers are there. */
-function withWorkersApart<Core extends { readonly nodes?: readonly unknown[] | undefined }>(
-  core: Core,
-  workerCount: number,
-): Core {
-  const { nodes } = core;
-  if (workerCount === 0 || nodes === undefined) return core;
-  return { ...core, nodes: nodes.slice(0, -workerCount), addedWorkers: nodes.slice(-workerCount) };
-}
+/** All sections but those of the features. */
+export const coreSections = (sections: Sections): Sections =>
+  Object.fromEntries(Object.entries(sections).filter(([key]) => key in coreSchema.shape));
 
 /** With the defaults that depend on other settings. Undefined unless all these sections match their schemas. */
-function parseCore(
-  input: Sections,
-  { core }: Schemas,
-  workerCount: number,
-): CoreSettings | undefined {
+function parseCore(input: Sections, { core }: Schemas): CoreSettings | undefined {
   const { data } = core.safeParse(cleanForm(core, coreSections(input)));
-  return data && withBackupSettings(withShapeDefaults(withWorkersApart(data, workerCount), input));
-}
-
-/** What the sections imply. An added worker implies nothing. */
-function withImpliedKeys(sections: Sections, workerCount: number, platform: Platform): Sections {
-  const complete = (listed: Sections): Sections => platform.withImplied(withDefaultTalos(listed));
-  const { nodes } = sections;
-  if (workerCount === 0 || !Array.isArray(nodes)) return complete(sections);
-  return { ...complete({ ...sections, nodes: nodes.slice(0, -workerCount) }), nodes };
+  return data && withBackupSettings(withShapeDefaults(data, input));
 }
 
 function removedKeyProblem({ section, key, replacement }: RemovedKey): Problem {
@@ -86,33 +64,23 @@ function invalidValues(
     .map((problem) => ofTypes.find(({ path }) => path === problem.path) ?? problem);
 }
 
-/**
- * All problems of the sections, and their settings if those of the core match the schema.
- *
- * @param workerCount how many entries at the end of `nodes` are added workers
- */
+/** All problems of the sections, and their settings if those of the core match the schema. */
 function evaluate(
   written: Sections,
-  workerCount: number,
   platform: Platform,
   judging: Judging,
 ): { readonly found: readonly Problem[]; readonly settings?: Settings } {
   // Sections: what is written.
   const { sections, removed } = withoutRemovedKeys(written);
-  const input = withImpliedKeys(sections, workerCount, platform);
+  const input = platform.withImplied(withDefaultTalos(sections));
   const ofVendors = vendorKeys(input);
-  const parsed =
-    ofVendors.length === 0 ? parseCore(input, platform.schemas, workerCount) : undefined;
+  const parsed = ofVendors.length === 0 ? parseCore(input, platform.schemas) : undefined;
 
   // Model: what follows from it.
   const planned = parsed && platform.plan(parsed, input, judging);
   const { settings, hasLogin, ofFeatureSettings, ofFeatures, failures } =
     planned ??
-    platform.checkParts(
-      withWorkersApart(validParts(platform.schemas.core, coreSections(input)), workerCount),
-      input,
-      judging,
-    );
+    platform.checkParts(validParts(platform.schemas.core, coreSections(input)), input, judging);
 
   // Checks: each value, then the whole. They see an invalid value as missing.
   const ofSchema = invalidValues(input, settings, ofVendors, platform);
@@ -136,32 +104,36 @@ function evaluate(
   return { found, settings: withAbsentHome(planned.settings) };
 }
 
-/**
- * Validates settings against the schemas and the checks of the core and of a platform.
- *
- * @param given default: a deployment of a new stack, with the exemptions of `written`
- */
-export function validateWith(
-  platform: Platform,
-  written: Sections,
-  { addedWorkers: workers = [], ...given }: ValidationOptions = {},
-): ValidationResult {
-  const judging = { exemptions: exemptionsIn(written["policy"]), ...given };
-  const listed = cleanForm(coreSchema.shape.nodes, written["nodes"]);
-  const nodes: readonly unknown[] = Array.isArray(listed) ? listed : [];
-  // Without a node, the schema refuses the settings.
-  const addedWorkers = nodes.length > 0 ? workers : [];
-  const input =
-    addedWorkers.length > 0 ? { ...written, nodes: [...nodes, ...addedWorkers] } : written;
-  const named = (problem: Problem): Problem => namingWorkers({ nodes, addedWorkers }, problem);
-
-  const { found: evaluated, settings } = evaluate(input, addedWorkers.length, platform, judging);
+function validateSections(platform: Platform, input: Sections, judging: Judging): ValidationResult {
+  const { found: evaluated, settings } = evaluate(input, platform, judging);
   const found = platform.withCauses(input, evaluated);
   const problems = found.filter(isError);
-  const warnings = found.filter(({ isWarning }) => isWarning).map(named);
+  const warnings = found.filter(({ isWarning }) => isWarning);
   if (settings !== undefined && problems.length === 0) return { settings, problems: [], warnings };
   const clean = cleanForm(platform.schemas.sections, input);
   const problemsOf = (tried: unknown): readonly Problem[] =>
-    evaluate(tried as Sections, addedWorkers.length, platform, judging).found;
-  return { problems: withSettledFixes(problems, clean, problemsOf).map(named), warnings };
+    evaluate(tried as Sections, platform, judging).found;
+  return { problems: withSettledFixes(problems, clean, problemsOf), warnings };
+}
+
+/**
+ * Validates settings against the schemas and the checks of the core and of a platform.
+ *
+ * @param options default: a deployment of a new stack, with the exemptions of `input`
+ */
+export function validateWith(
+  platform: Platform,
+  input: Sections,
+  { addedWorkers = [], ...given }: ValidationOptions = {},
+): ValidationResult {
+  const judging = { exemptions: exemptionsIn(input["policy"]), ...given };
+  if (addedWorkers.length === 0) return validateSections(platform, input, judging);
+
+  const alone = validateSections(platform, input, { ...judging, awaitsWorkers: true });
+  if (alone.settings === undefined) return alone;
+  const { settings, found } = withAddedWorkers(platform, alone.settings, addedWorkers, judging);
+  const problems = found.filter(isError);
+  const warnings = [...alone.warnings, ...found.filter(({ isWarning }) => isWarning)];
+  const isValid = settings !== undefined && problems.length === 0;
+  return isValid ? { settings, problems: [], warnings } : { problems, warnings };
 }

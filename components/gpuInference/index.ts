@@ -2,7 +2,6 @@ import { createHash } from "node:crypto";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { ciliumPolicy } from "../../base/kubernetes/ciliumPolicy";
-import { hasGpu } from "../../config/model/nodes/labels";
 import { type CoreLogin, coreLoginOf } from "../../config/model/plans/coreLogin";
 import { proxmoxStorageClass } from "../../config/model/storage/volumeClasses";
 import { ownNameRules } from "../../config/names/networkRules";
@@ -69,7 +68,6 @@ export class GpuInference extends pulumi.ComponentResource {
     const { settings } = cluster;
     const { inference } = settings;
     const hostname = orRefuse(() => checkedHostname(settings, args));
-    requireGpuNode(settings, this);
     const after = (...resources: pulumi.Resource[]) => ({ parent: this, dependsOn: resources });
     const afterVault = after(...dependenciesOf(args), ...args.vault.ready);
 
@@ -115,15 +113,6 @@ function checkedHostname(settings: Settings, args: InferenceInCluster): string {
   const ofLogin = coreLoginOf(settings, "inference") ? ["loginSecret"] : [];
   requireArguments("GpuInference", args, ["cluster", "vault", ...ofLogin]);
   return requireSetting("inference.hostname", settings.inference.hostname, "GpuInference");
-}
-
-/** @throws ResourceError of the component */
-function requireGpuNode({ nodes }: Settings, component: pulumi.Resource): void {
-  if (nodes.some(hasGpu)) return;
-  throw new pulumi.ResourceError(
-    "hybrid:nodes: expected a node with a GPU for hybrid:inference, got none. Fix: add `gpu` to a home node, or remove `hostname` from hybrid:inference",
-    component,
-  );
 }
 
 function createNetworkPolicies(

@@ -2,12 +2,13 @@
 import path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { hasEngine, isInline } from "../../base/pulumi/run";
+import { guardWithWorkers } from "../talosNode/workerChecks";
 import { type HeldVersions, parseHeldVersions } from "../../config/deployed/state/upgradeRun";
 import { guardRun, refuse } from "../../config/problems/refusal";
 import { gatewayApiChart } from "../../config/run/gatewayApiChart";
 import { upgradeVariable } from "../../config/run/repairRun";
 import type { Settings } from "../../config/sections/settings";
-import { type ClusterSettings, validatedSettings } from "../../config/settingsInCode";
+import { type ClusterSettings, validatedSettings, isValidated } from "../../config/settingsInCode";
 import { transformKubernetesResources } from "../shared/kubernetes/transformations";
 import { declarationsOf } from "../shared/routing/declarations";
 import { rejectOtherArguments, requireArguments } from "../shared/run/arguments";
@@ -123,6 +124,7 @@ export function completeCluster(
   const upgrade = inputs.upgrade ?? parseHeldVersions(process.env[upgradeVariable]);
 
   // The guards, for which the resources wait.
+  if (!isValidated(inputs.settings)) guardWithWorkers(settings);
   void guardCluster(settings, upgrade, [name, `${name}-auth`]);
   void guardRun(guardCreatedApps(settings));
   const [backupFolder, afterChecks] = upgrade

@@ -11,7 +11,7 @@ import type {
   Site,
   VpsNodeSettings,
 } from "../../config/sections/settings";
-import { checkedWorkerArgs, type Worker, workerOptions } from "./addedWorker";
+import { checkedWorkerArgs, schematicInputs, type Worker, workerOptions } from "./addedWorker";
 import { reportPatchEdit } from "./gate/patchEdit";
 import { endpointDocument } from "./machineConfig/cluster";
 import { serializeDocument } from "./machineConfig/document";
@@ -100,7 +100,12 @@ export class ClusterNode extends pulumi.ComponentResource {
   /** @param name the name of the component and of its machine configuration */
   public constructor(name: string, args: NodeArgs, opts?: pulumi.ComponentResourceOptions) {
     const { site, role, name: hostname } = args.node;
-    super(resourceType.talosNode, name, { site, role, hostname }, guarded(opts));
+    super(
+      resourceType.talosNode,
+      name,
+      { site, role, hostname, ...(args.isInStackFile ? {} : schematicInputs(args.node)) },
+      guarded(opts),
+    );
 
     const machine = createMachine(args, this);
     this.configuration = applyConfiguration(name, args, machine, this);

@@ -28,6 +28,10 @@ export interface Problem {
   readonly isWarning?: true;
   /** Set if the problem stops only a deployment. Without it, the settings are invalid for every command. */
   readonly finding?: Finding;
+  /** Set if a TalosNode can solve the problem. */
+  readonly countsWorkers?: true;
+  /** Set if a further node solves it, but no TalosNode. It completes "only a node in settings.nodes can". */
+  readonly onlyListedCan?: string;
 }
 
 const maximumLength = 80;

@@ -18,6 +18,7 @@ import {
   type Check,
   type PartialSettings,
   runsWorkloadsAtHome,
+  firstOfSite,
 } from "../../config/checks/common/check";
 import { lanEdit } from "../apps/checks/lanAddress";
 
@@ -32,7 +33,7 @@ function placeOf({ path, app }: AppEntry, settings: PartialSettings): readonly P
     return refuse(
       "no node at home runs workloads",
       "add a worker at home, or keep the application private by removing 'access', 'hostname' and each 'publish'",
-    );
+    ).map((problem) => ({ ...problem, ...firstOfSite }));
   }
   if (app.use === "registry") {
     return refuse(

@@ -1,4 +1,5 @@
 import { removalFix } from "../../config/problems/fix";
+import { firstOfSite } from "../../config/checks/common/check";
 import { topologyOf } from "../../config/model/nodes/topology";
 import type { Problem } from "../../config/problems/problem";
 import type { CoreSettings, Site } from "../../config/sections/settings";
@@ -14,5 +15,5 @@ export function checkSite(
   const { core: coreSite, bulkSite } = topologyOf(core);
   if (site === coreSite || site === bulkSite) return [];
   const message = `expected a site with a node that runs workloads, got "${site}"`;
-  return [{ path, message, ...removalFix(path) }];
+  return [{ path, message, ...removalFix(path), ...firstOfSite }];
 }

@@ -6,6 +6,9 @@ import { resourceType } from "../../base/pulumi/resourceTypes";
 export interface NodeMachine extends Machine {
   readonly site: string | undefined;
   readonly role: string | undefined;
+  /** Only a TalosNode of the owner's code states these. */
+  readonly hasOwnSchematic: boolean;
+  readonly hasLtsDriver: boolean;
 }
 
 /** All machines of the program. */
@@ -21,6 +24,14 @@ export function programMachines({ inputs }: Program): readonly NodeMachine[] {
       const value: unknown = props?.[key];
       return typeof value === "string" ? value : undefined;
     };
-    return [{ ...machine, site: text("site"), role: text("role") }];
+    return [
+      {
+        ...machine,
+        site: text("site"),
+        role: text("role"),
+        hasOwnSchematic: props?.["hasOwnSchematic"] === true,
+        hasLtsDriver: props?.["hasLtsDriver"] === true,
+      },
+    ];
   });
 }

@@ -26,7 +26,7 @@ import { noPlatform } from "../../config/platform";
 const secrets = Object.fromEntries(allSecretKeys.map((key) => [key, `clear ${key}`]));
 const oneVps = exampleInput("one-vps") as ClusterSettings;
 const [node] = oneVps.nodes as [ClusterSettings["nodes"][number] & { site: "vps" }];
-const worker = { ...node, name: "extra", role: "worker" } as const;
+const worker = { ...node, name: "extra", role: "worker", localPathGiB: 0 } as const;
 
 const clusterOf = (changes: object = {}, opts?: pulumi.ComponentResourceOptions): HybridCluster => {
   const settings = { ...oneVps, ...changes };
@@ -66,7 +66,7 @@ it("creates all five components under mocks, and marks each secret", async () =>
   new GaleraDns("dns", { cluster });
   new GpuInference("inference", { cluster, vault });
   const extra = { ...prodNodes.homeWorker0, name: "extra", address: "10.2.2.9", vmId: 2_209 };
-  new TalosNode("extra", { cluster, node: { ...extra, role: "worker" } });
+  new TalosNode("extra", { cluster, node: { ...extra, role: "worker", localPathGiB: 0 } });
   const resources = await run.resources();
   expect(clear).toEqual([]);
   expect(JSON.stringify(resources)).toContain("clear key");
@@ -241,7 +241,7 @@ it.each<[string, () => unknown, RegExp]>([
   [
     "an invalid worker",
     () => new TalosNode("extra", { cluster: clusterOf(), node: { ...worker, localPathGiB: -1 } }),
-    /^ +node\.localPathGiB: .*\n +fix: set node\.localPathGiB to /m,
+    /^ +node\.localPathGiB of the TalosNode extra: .*\n +fix: set node\.localPathGiB of the TalosNode extra to /m,
   ],
 ])("refuses %s", async (_, program, message) => {
   const run = await setMocks();

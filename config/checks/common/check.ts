@@ -89,6 +89,12 @@ export function homeNodesOf(settings: PartialSettings): NodeAt<HomeNodeSettings>
   );
 }
 
+/** For a problem that a node solves by giving the cluster a site, or a place for workloads there. */
+export const firstOfSite = { onlyListedCan: "be the first node of a site that runs workloads" };
+
+/** For a problem of a setting that names a node which the settings lack. */
+export const namedNode = { onlyListedCan: "be named here" };
+
 /** Whether site and role of every node are valid, so that nodes can be counted. */
 export function hasValidRoles({ nodes }: PartialSettings): boolean {
   if (nodes === undefined || nodes.length === 0) return false;

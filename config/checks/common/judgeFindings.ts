@@ -1,4 +1,5 @@
 import type { ReadState } from "../../../base/pulumi/cli";
+import { fixOf } from "../../problems/fix";
 import { reportFact } from "../../run/runFacts";
 import { withoutDecrypted } from "../../problems/decrypted";
 import { type Exemption, isExpired, today } from "../../problems/exemption";
@@ -14,6 +15,8 @@ export interface Judging {
   /** Only a check of what cannot change after its creation asks it. */
   readonly readState?: ReadState;
   readonly exemptions?: readonly Exemption[];
+  /** The program can still add TalosNodes. `withAddedWorkers` reports the problems that one can solve. */
+  readonly awaitsWorkers?: boolean;
 }
 
 /** For a command that deploys nothing, and reads no state. */
@@ -48,6 +51,23 @@ function judged(problem: Problem, judging: Judging): readonly Problem[] {
   return [{ ...plain, finding, isWarning: true }];
 }
 
+/** Drops a problem that a TalosNode may still solve, or says why none can. */
+function besideWorkers(given: Problem, { awaitsWorkers = false }: Judging): readonly Problem[] {
+  const { countsWorkers, onlyListedCan, ...problem } = given;
+  if (awaitsWorkers && countsWorkers) return [];
+  if (!awaitsWorkers || onlyListedCan === undefined) return [problem];
+  const message = `${problem.message}; only a node in settings.nodes can ${onlyListedCan}`;
+  const move = "move the node of a TalosNode into settings.nodes";
+  const { remedy } = problem;
+  if (remedy.kind === "edit")
+    return [{ ...problem, message, ...fixOf({ ...remedy, edit: `${move}, or ${remedy.edit}` }) }];
+  if (remedy.kind !== "changes") return [{ ...problem, message }];
+  const alternative = remedy.alternative === undefined ? move : `${move}, or ${remedy.alternative}`;
+  return [{ ...problem, message, ...fixOf({ ...remedy, alternative }) }];
+}
+
 /** Drops the findings that an exemption allows, and makes warnings of those that do not stop this run. */
 export const judgeFindings = (problems: readonly Problem[], judging: Judging): readonly Problem[] =>
-  problems.flatMap((problem) => judged(problem, judging));
+  problems
+    .flatMap((problem) => besideWorkers(problem, judging))
+    .flatMap((problem) => judged(problem, judging));

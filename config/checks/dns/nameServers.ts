@@ -11,6 +11,8 @@ const minimumCount = 2;
 const elsewhere =
   "or keep the zones at a DNS provider: replace dns.zones and dns.nameServers by dns.provider";
 
+const ofGalera = { onlyListedCan: "be a member of the quorum of Galera" };
+
 /** Why the nodes cannot serve a zone; undefined if they can. */
 function shapeProblem(settings: PartialSettings): Problem | undefined {
   const quorum = quorumNodesOf(settings);
@@ -18,6 +20,7 @@ function shapeProblem(settings: PartialSettings): Problem | undefined {
     path: "dns.zones",
     message: `expected no zone, got ${settings.dns?.zones?.length ?? 0}; ${reason}`,
     ...editFix(`${edit}, ${elsewhere}`),
+    ...ofGalera,
   });
   // Other checks report nodes that form no cluster.
   const isCluster = [controlPlanes, quorumMembers].every((check) => check(settings).length === 0);
@@ -83,7 +86,7 @@ export const dnsNameServers: Check = (settings) => {
       } else if (key === "node" && galeraNodes.length > 0 && !galeraNodes.includes(value)) {
         const message = `expected a VPS with a Galera node (${galeraNodes.join(", ")}), got ${formatValue(value)}`;
         const fix = settingFix(path, unused.shift() ?? placeholder("name of a VPS"));
-        problems.push({ path, message, ...fix });
+        problems.push({ path, message, ...fix, ...ofGalera });
       }
       seen.set(`${key} ${value}`, first ?? path);
     }

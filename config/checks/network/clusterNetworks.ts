@@ -1,4 +1,5 @@
 import { contains, prefixLengthOf } from "../../../base/cidr";
+import { allNodes } from "../../model/nodes/allNodes";
 import { placeholder, settingFix } from "../../problems/fix";
 import { formatValue, type Problem } from "../../problems/problem";
 import { loopbackNetworks, privateNetworks, unusableNetworks } from "../../../base/specialNetworks";
@@ -10,7 +11,9 @@ const nodePrefixLength = 24;
 const minimumPodPrefixLength = nodePrefixLength - 16;
 
 /** Rejects pod and service networks of invalid size, and public ones. */
-export const clusterNetworks: Check = ({ network, nodes = [] }) => {
+export const clusterNetworks: Check = (settings) => {
+  const { network } = settings;
+  const nodes = allNodes(settings);
   const problems: Problem[] = [];
   const { podCidr, serviceCidr } = network ?? {};
 

@@ -8,6 +8,7 @@ import {
   nodesOf,
   type PartialSettings,
   withoutWorkers,
+  firstOfSite,
 } from "../common/check";
 
 /** More etcd members make writes slower. */
@@ -76,7 +77,11 @@ export const controlPlanes: Check = (settings) => {
     const message = "expected 1 or 3 control planes, got 0";
     return [problem(message, editFix("set 'role: controlplane' for one node, or for three"))];
   }
-  return [...countProblems(settings), ...majorityProblems(settings)];
+  const problems = [...countProblems(settings), ...majorityProblems(settings)];
+  return problems.map((found) => ({
+    ...found,
+    onlyListedCan: "be a member of the quorum of etcd",
+  }));
 };
 
 /** Checks that the operators have a node at the core site, and that each worker runs workloads. */
@@ -95,11 +100,18 @@ export const workloadNodes: Check = (settings) => {
   const candidates = controlPlanesOf(settings).filter(({ node }) => node.site === core);
   if (candidates.length > 0 && candidates.every(({ node }) => "gpu" in node && node.gpu)) {
     const message = `expected a node without a GPU on site ${core}, got none; a node with a GPU runs only its users`;
-    return [problem(message, editFix("add a second VM as a worker, and move 'gpu' to it"))];
+    return [
+      {
+        ...problem(message, editFix("add a second VM as a worker, and move 'gpu' to it")),
+        ...firstOfSite,
+      },
+    ];
   }
   const changes = candidates.map(({ path }) => ({ path: `${path}.workloads`, value: true }));
   const message = `expected a node on site ${core} that runs workloads, got none; the operators of the cluster run there`;
-  return [problem(message, changesFix(changes, `add a worker on site ${core}`))];
+  return [
+    { ...problem(message, changesFix(changes, `add a worker on site ${core}`)), ...firstOfSite },
+  ];
 };
 
 /** Warns of a Proxmox host whose failure takes a quorum, in a cluster on several hosts. */

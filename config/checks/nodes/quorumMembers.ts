@@ -110,7 +110,14 @@ function volumeProblems(cluster: Cluster, site: Site, count: number): Problem[] 
   const found = candidates.filter(hasVolume).length;
   if (found >= count) return [];
   const message = `expected a local-path volume on at least ${count} ${kindOf(cluster, site, count)}, got ${found} of ${candidates.length}; ${reasonForVolumes(cluster)} there`;
-  return [{ path: "nodes", message, ...volumeFix(cluster, site) }];
+  return [
+    {
+      path: "nodes",
+      message,
+      ...volumeFix(cluster, site),
+      onlyListedCan: "be a member of a quorum",
+    },
+  ];
 }
 
 /** The volumes that three members lack, in the layout that the nodes come closest to. */

@@ -75,13 +75,13 @@ export const talosPatches: Check = (settings) => {
   const targets = [...groups, ...nodesOf(settings).flatMap(({ node }) => node.name ?? [])];
   const unknownTargets = Object.keys(settings.talosPatches ?? {})
     .filter((target) => !targets.includes(target))
-    .map((target) => {
+    .map((target): Problem => {
       const path = `talosPatches.${target}`;
       const suggestion = nearest(target, targets);
       const hint = suggestion === undefined ? "" : `; did you mean "${suggestion}"?`;
       const message = `expected one of ${targets.join(", ")}, got "${target}"${hint}`;
       const name = suggestion ?? "one of them";
-      return { path, message, ...editFix(`rename hybrid:${path} to ${name}`) };
+      return { path, message, ...editFix(`rename hybrid:${path} to ${name}`), countsWorkers: true };
     });
   return [...unknownTargets, ...invalidPatches(settings)];
 };

@@ -1,4 +1,4 @@
-import { editFix, placeholder, removalFix, settingFix } from "../../problems/fix";
+import { changesFix, editFix, placeholder, removalFix, settingFix } from "../../problems/fix";
 import { defaultCard } from "../../sections/node";
 import { memoryBudget } from "../../model/cluster/modelMemory";
 import { formatValue, type Problem } from "../../problems/problem";
@@ -134,7 +134,8 @@ export const inference: Check = (settings) => {
     if (!hasValidRoles(settings)) return problems;
     const path = "inference.hostname";
     const message = `expected a node with a GPU for ${formatValue(hostname)}, got none`;
-    return [...problems, { path, message, ...removalFix(path) }];
+    const fix = changesFix([{ path }], "add a home worker with 'gpu'");
+    return [...problems, { path, message, ...fix, countsWorkers: true }];
   }
   // The model server can run on each of these nodes.
   const sizes: number[] = [];

@@ -147,8 +147,10 @@ export const homeAppMemory: Check = (settings) => {
       : changesFix([{ path: `${largest.path}.memoryMiB`, value }], lower);
   if (isTooMuch || unplaced === undefined) {
     const message = `expected memory requests of at most ${sum(freeByNode)} MiB at home, got ${totalOf(pods)}`;
-    return [{ path: first === "helmValues" ? "nodes" : first, message, ...fix }];
+    return [
+      { path: first === "helmValues" ? "nodes" : first, message, ...fix, countsWorkers: true },
+    ];
   }
   const message = `expected a pod that fits on one home worker, got ${unplaced.requestsMiB} MiB; the workers have ${freeByNode.join(" and ")} MiB for all applications`;
-  return [{ path: unplaced.path, message, ...fix }];
+  return [{ path: unplaced.path, message, ...fix, countsWorkers: true }];
 };

@@ -44,5 +44,5 @@ export const podCount: Check = (settings) =>
       `got ${ofApps} of applications and ${others} for the platform and its jobs; further pods stay Pending`;
     const raise = `, or add '- {machine: {kubelet: {extraConfig: {maxPods: ${addressesPerNode}}}}}' to hybrid:talosPatches.all`;
     const fix = `add a node${ofApps + others <= addressesPerNode * nodes.length ? raise : ""}`;
-    return [{ path: "apps", message, ...editFix(fix), isWarning: true }];
+    return [{ path: "apps", message, ...editFix(fix), isWarning: true, countsWorkers: true }];
   });

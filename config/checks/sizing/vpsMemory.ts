@@ -23,8 +23,8 @@ export const runsQuorumPods = (node: ValidParts<VpsNodeSettings>): boolean =>
 
 /** Without a home site for bulk data, the VPS that remain after a failure share the applications. */
 function appsOnOneVps(settings: PartialSettings): Pick<AppPod, "requestsMiB" | "limitsMiB"> {
-  const { bulk, bulkSite } = topologyOf(settings);
-  const remaining = bulkSite === "vps" ? Math.max(1, bulk.length - 1) : 1;
+  const { length } = vpsNodesOf(settings).filter(({ node }) => isUntainted(node));
+  const remaining = topologyOf(settings).bulkSite === "vps" ? Math.max(1, length - 1) : 1;
   const pods = appPods(settings, "vps");
   const share = (kind: "requestsMiB" | "limitsMiB"): number => {
     const sizes = pods.map((pod) => pod[kind]);
@@ -70,10 +70,12 @@ export const vpsMemory: Check = (settings) => {
   ]
     .filter((section) => section !== "inference")
     .map((section) => `hybrid:${section}`);
+  // A further VPS takes a share of the applications.
+  const ofApps = appPods(settings, "vps").length > 0 && ({ countsWorkers: true } as const);
   return shortages(settings, serverType).map((message): Problem => {
     const [larger] = fittingTypes(settings, location, (type) => fitsOnVps(settings, type));
     const choice = larger === undefined ? "" : `choose a larger serverType, such as ${larger}, or `;
     const fix = editFix(`${choice}lower the memory in ${sections.join(", ")} or hybrid:helmValues`);
-    return { path: "nodes", message, ...fix };
+    return { path: "nodes", message, ...fix, ...ofApps };
   });
 };

@@ -14,6 +14,7 @@ import {
   homeNodesOf,
   nodesOf,
   type PartialSettings,
+  namedNode,
 } from "../common/check";
 
 /** The machines that can have a share. */
@@ -91,6 +92,7 @@ function nodeProblem(path: string, name: string, settings: PartialSettings): Pro
     ...(other === undefined
       ? editFix("replace 'node' and 'filesystem' by 'server' and 'path' of an NFS export")
       : settingFix(path, other)),
+    ...(node === undefined && namedNode),
   };
 }
 

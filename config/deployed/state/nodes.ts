@@ -147,13 +147,21 @@ function vmOf(common: Common, vm: JsonObject): DeployedVm {
 export function deployedNodes(resources: JsonObject): readonly DeployedNode[] {
   const ofNodes = new Map(
     Object.entries(resources).flatMap(([urn, resource]) => {
-      const [, typeAndName] = urn.split(belowNode);
+      // An added worker can have any parent.
+      const [, typeAndName] = urn.split(`${resourceType.talosNode}$`);
       return typeAndName === undefined ? [] : [[typeAndName, objectAt(resource, "outputs")]];
     }),
   );
+  // A machine config has the name of its component, which a TalosNode chooses freely.
+  const hostnames = new Map(
+    Object.entries(resources)
+      .filter(([, resource]) => textAt(resource, "type") === resourceType.talosNode)
+      .map(([urn, resource]) => [nameOf(urn), textAt(resource, "outputs", "hostname")]),
+  );
   return [...ofNodes].flatMap(([typeAndName, configuration]): readonly DeployedNode[] => {
-    const [type, name = ""] = typeAndName.split("::");
+    const [type, resourceName = ""] = typeAndName.split("::");
     if (type !== resourceType.configurationApply) return [];
+    const name = hostnames.get(resourceName) || resourceName;
     const own = commonOf(name, configuration);
     const cluster = patchValue(own, "cluster");
     const isControlPlane = valueAt(cluster, "allowSchedulingOnControlPlanes") !== undefined;

@@ -68,6 +68,7 @@ function problemsOn(settings: PartialSettings, site: Site): readonly Problem[] {
       path: "apps",
       message: `expected volumes that the nodes ${where} can attach (${limits.join(" and ")}), got ${sum(counts)} in ${counts.length} applications; a pod would stay pending`,
       ...editFix(`add another ${node} to hybrid:nodes, or use fewer volumes in hybrid:apps`),
+      countsWorkers: true,
     },
   ];
 }

@@ -12,6 +12,8 @@ import {
   hasValidRoles,
   nodesOf,
   type PartialSettings,
+  namedNode,
+  withoutWorkers,
 } from "../../../config/checks/common/check";
 
 function nodeProblems({ path, app }: AppEntry<App>, settings: PartialSettings): readonly Problem[] {
@@ -30,22 +32,27 @@ function nodeProblems({ path, app }: AppEntry<App>, settings: PartialSettings): 
   }
   // The checks of shares report that node.
   if (!hasValidRoles(settings) || app.sharesOn !== undefined) return [];
-  const names = nodesOf(settings)
-    .filter(
-      ({ node }) => node.site === site && (gpu ? "gpu" in node && node.gpu : isUntainted(node)),
-    )
-    .flatMap(({ node }) => node.name ?? []);
-  if (gpu && names.length === 0) {
+  const candidatesOf = (cluster: PartialSettings): readonly string[] =>
+    nodesOf(cluster)
+      .filter(
+        ({ node }) => node.site === site && (gpu ? "gpu" in node && node.gpu : isUntainted(node)),
+      )
+      .flatMap(({ node }) => node.name ?? []);
+  if (gpu && candidatesOf(settings).length === 0) {
     const edit =
       "for NVIDIA, add 'gpu' to a VM (docs/features/inference.md). For Intel or AMD, replace 'gpu' by 'graphics: true'";
-    return refuse("gpu", "expected false, got true; no node has a GPU", edit);
+    const problem = appProblem(path, "gpu", "expected false, got true; no node has a GPU", edit);
+    return [{ ...problem, ...(chosen === undefined ? { countsWorkers: true } : namedNode) }];
   }
+  const names = candidatesOf(withoutWorkers(settings));
   // Another check reports a site without nodes.
   if (names.length === 0) return [];
   if (chosen !== undefined && !names.includes(chosen)) {
     const kind = gpu ? "with a GPU" : `of the site ${site} that runs applications`;
     const message = `expected a node ${kind}, got ${formatValue(chosen)}`;
-    return refuse("node", message, `choose from ${names.join(", ")}`);
+    const isUnknown = !settings.nodes?.some((node) => node?.name === chosen);
+    const problem = appProblem(path, "node", message, `choose from ${names.join(", ")}`);
+    return [{ ...problem, ...(isUnknown && namedNode) }];
   }
   if (chosen !== undefined || devices.length === 0 || names.length === 1) return [];
   const message = `is missing, expected the node that has ${devices.join(", ")}`;

@@ -4,7 +4,7 @@ import { volumeOf } from "../../backups/model/volumeOf";
 import { editFix, entryEditFix } from "../../../config/problems/fix";
 import { type Problem, formatValue } from "../../../config/problems/problem";
 import { completeAppsOf } from "./appEntries";
-import { type Check, runsWorkloadsAtHome } from "../../../config/checks/common/check";
+import { type Check, runsWorkloadsAtHome, firstOfSite } from "../../../config/checks/common/check";
 import { shareNodesOf } from "../../../config/checks/storage/shares";
 
 /** Checks the ready-made registry, shared directories and volumes without backups. */
@@ -70,7 +70,8 @@ export const appServices: Check = (settings) => {
     const move = hasHome
       ? "set 'site' to home"
       : "add a worker at home (docs/runbooks/nodes.md#grow-the-cluster)";
-    refuse("site", message, `${move}, or ${without} ${at}`);
+    const fix = editFix(`${move}, or ${without} ${at}`);
+    problems.push({ path: `${path}.site`, message, ...fix, ...(!hasHome && firstOfSite) });
   }
   return problems;
 };

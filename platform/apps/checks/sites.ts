@@ -2,11 +2,17 @@ import { changesFix } from "../../../config/problems/fix";
 import { isUntainted } from "../../../config/model/nodes/topology";
 import type { Problem } from "../../../config/problems/problem";
 import { appsOf } from "./appEntries";
-import { type Check, hasValidRoles, nodesOf } from "../../../config/checks/common/check";
+import {
+  type Check,
+  hasValidRoles,
+  nodesOf,
+  firstOfSite,
+  withoutWorkers,
+} from "../../../config/checks/common/check";
 
 /** Rejects an application at a site where no node runs workloads. */
 export const appSites: Check = (settings) => {
-  const sites = nodesOf(settings).flatMap(({ node }) =>
+  const sites = nodesOf(withoutWorkers(settings)).flatMap(({ node }) =>
     isUntainted(node) ? (node.site ?? []) : [],
   );
   const [available] = sites;
@@ -17,6 +23,6 @@ export const appSites: Check = (settings) => {
     const path = `${appPath}.site`;
     const message = `expected "${available}", got "${site}", where no node runs workloads`;
     const fix = changesFix([{ path, value: available }], `add a worker on site ${site}`);
-    return [{ path, message, ...fix }];
+    return [{ path, message, ...fix, ...firstOfSite }];
   });
 };

@@ -28,7 +28,8 @@ export const schematicsFitTheirNodes = programRule(
   },
   (program, { ownSchematics, ltsDrivers }, report) => {
     const schematics = new Map<string, { readonly subject: string; readonly schematic: string }>();
-    checkEach(programMachines(program), ({ name, subject, urn, site, setting }) => {
+    checkEach(programMachines(program), (machine) => {
+      const { name, subject, urn, site, setting } = machine;
       const installer = installerOf(setting(undefined, ...installImage));
       // `nodes-run-one-talos-version` reports it.
       if (installer === undefined) return;
@@ -41,8 +42,9 @@ export const schematicsFitTheirNodes = programRule(
         report({ subject, actual, expected: `${platform} on site ${place}`, urn });
       }
       // Each existing machine has the extensions for its own hardware.
-      if (isOwn || ownSchematics.includes(name)) return;
-      const kind = [place, label(gpuLabelKey) === "true", ltsDrivers.includes(name)].join();
+      if (isOwn || machine.hasOwnSchematic || ownSchematics.includes(name)) return;
+      const isLts = machine.hasLtsDriver || ltsDrivers.includes(name);
+      const kind = [place, label(gpuLabelKey) === "true", isLts].join();
       const { schematic } = installer;
       const first = schematics.get(kind);
       if (first === undefined) schematics.set(kind, { subject, schematic });
