@@ -53,6 +53,6 @@ config:
     email: ops@example.org # yours
   hybrid:gateway:
     address: 10.0.3.19 # yours: a free address, outside the range of DHCP
-    hostnames: [www.example.org] # yours; its certificate needs a step of docs/applications/host-names.md#from-the-internet-to-a-cluster-at-home
+    hostnames: [www.example.org] # yours; its certificate needs a step of docs/applications/host-names.md#from-the-internet
     # If your own reverse proxy terminates TLS:
     #proxy: { address: 10.0.3.2, tls: false }

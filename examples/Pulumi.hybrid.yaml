@@ -41,5 +41,5 @@ config:
       - { host: ns2.example.org, node: vps-1 }
     zones:
       - name: example.org # yours
-  # An application that only your LAN reaches (docs/applications/host-names.md#applications-for-the-lan-only):
+  # An application that only your LAN reaches (docs/applications/host-names.md#lan-applications):
   #hybrid:apps: [{ use: jellyfin, hostname: media.home.example.org, access: home }]

@@ -24,4 +24,4 @@ config:
   hybrid:certificates:
     email: ops@example.org # yours
   hybrid:gateway:
-    hostnames: [www.example.org] # yours; its certificate needs a step of docs/applications/host-names.md#from-the-internet-to-a-cluster-at-home
+    hostnames: [www.example.org] # yours; its certificate needs a step of docs/applications/host-names.md#from-the-internet

@@ -547,7 +547,7 @@ const entry = z.strictObject({
     .enum(["public", "home"])
     .optional()
     .describe(
-      "Who reaches its host names and published ports. `home`: only the LAN, also while the internet is down (docs/applications/host-names.md#applications-for-the-lan-only). Default: `public`.",
+      "Who reaches its host names and published ports. `home`: only the LAN, also while the internet is down (docs/applications/host-names.md#lan-applications). Default: `public`.",
     ),
   gpu: z
     .boolean()

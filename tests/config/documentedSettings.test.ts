@@ -83,7 +83,7 @@ it.each([steps, "operate/everyday.md"])(
 
 it.each([
   ["operate/network.md", "nas"],
-  ["applications/host-names.md#applications-for-the-lan-only", "adguard"],
+  ["applications/host-names.md#lan-applications", "adguard"],
 ])("the application of docs/%s named '%s' passes the checks on one VM", (source, name) => {
   const edits = { ...sectionsOf(steps), apps: sectionsOf(source)["apps"] };
   const { problems, warnings } = validate(

@@ -318,7 +318,7 @@ export function lanLines({ changes }: PreviewEvents, settings?: Settings): reado
   });
   if (lines.length === 0) return [];
   const risk =
-    "Others in your LAN may read what you send there. For HTTPS: docs/applications/host-names.md#applications-for-the-lan-only";
+    "Others in your LAN may read what you send there. For HTTPS: docs/applications/host-names.md#lan-applications";
   const rows = table(lines)
     .split("\n")
     .map((row) => row.trim());

@@ -189,7 +189,7 @@ export function entryNodeLines(settings: Settings, outputs: Json): readonly stri
     ...forwardLines(settings, outputs),
     ...(target !== undefined && scopeOf(target) === "private"
       ? [
-          "Only your LAN reaches these names. A router with DNS rebind protection needs an exception (docs/applications/host-names.md#from-the-internet-to-a-cluster-at-home).",
+          "Only your LAN reaches these names. A router with DNS rebind protection needs an exception (docs/applications/host-names.md#from-the-internet).",
         ]
       : []),
   ];

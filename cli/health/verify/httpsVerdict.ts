@@ -74,7 +74,7 @@ function wrongServer(seen: Observation, settings: Settings): Diagnosis {
   if (!passesRouter) return wrongRecord(seen, settings);
   return {
     cause: `its record is old, the router does not forward port 443 to ${seen.entries.join(", ")}, or it has no NAT loopback`,
-    fix: "docs/applications/host-names.md#from-the-internet-to-a-cluster-at-home",
+    fix: "docs/applications/host-names.md#from-the-internet",
   };
 }
 

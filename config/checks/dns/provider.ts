@@ -52,7 +52,7 @@ function targetProblems(settings: PartialSettings): readonly Problem[] {
         path,
         message,
         ...editFix(
-          "write your router's public name, or add a VPS as the entry (docs/applications/host-names.md#from-the-internet-to-a-cluster-at-home)",
+          "write your router's public name, or add a VPS as the entry (docs/applications/host-names.md#from-the-internet)",
         ),
         finding: pathFinding("dns-target-is-not-a-tunnel", path),
       },

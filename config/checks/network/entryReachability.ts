@@ -128,6 +128,6 @@ export const entryReachability: Check = (settings) => {
     ? formatValue(target)
     : `none, so the host names point to ${targets.join(", ")}`;
   const effect = effectOn(names, uncertified);
-  const message = `expected a public address, got ${got} (${obstacle.scope}); ${effect} (docs/applications/host-names.md#from-the-internet-to-a-cluster-at-home)`;
+  const message = `expected a public address, got ${got} (${obstacle.scope}); ${effect} (docs/applications/host-names.md#from-the-internet)`;
   return [{ path, message, ...obstacle.fix, isWarning: true }];
 };

@@ -120,7 +120,7 @@ function endpointWarnings({ endpoint }: Own, core: Core): readonly Problem[] {
           ? `remove hybrid:${path} and add a VPS as the entry; or get a public IPv4 address from your internet provider, and write that`
           : "write the public address or name of your router",
       );
-  const message = `expected a public address, got ${formatValue(endpoint)} (${scope}); no device connects from the internet (docs/applications/host-names.md#from-the-internet-to-a-cluster-at-home)`;
+  const message = `expected a public address, got ${formatValue(endpoint)} (${scope}); no device connects from the internet (docs/applications/host-names.md#from-the-internet)`;
   return [{ path, message, ...fix, isWarning: true }];
 }
 
