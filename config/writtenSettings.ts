@@ -180,7 +180,7 @@ export type NodesEntryVps = {
   readonly workloads?: boolean | undefined;
   /** Size of the user volume for the StorageClass `local-path`. 0: no volume. @default 0 */
   readonly localPathGiB?: number | undefined;
-  /** Whether Talos encrypts the system disk, `local-path` and the volumes of a `machine`, with a key from the machine's UUID (docs/operate/talos.md#encrypted-disks). Default: `false`. */
+  /** Whether Talos encrypts the system disk, `local-path` and the volumes of a `machine`, with a key from the machine's UUID (docs/operate/operations.md#encrypted-disks). Default: `false`. */
   readonly diskEncryption?: boolean | undefined;
   /** Whether the node runs Vault, Galera and the shared PostgreSQL. Set it only if more nodes have a local-path volume than they need (docs/start/shapes.md). */
   readonly quorumMember?: boolean | undefined;
@@ -254,7 +254,7 @@ export type NodesEntryHome = {
   readonly workloads?: boolean | undefined;
   /** Size of the user volume for the StorageClass `local-path`. 0: no volume. @default 0 */
   readonly localPathGiB?: number | undefined;
-  /** Whether Talos encrypts the system disk, `local-path` and the volumes of a `machine`, with a key from the machine's UUID (docs/operate/talos.md#encrypted-disks). Default: `false`. */
+  /** Whether Talos encrypts the system disk, `local-path` and the volumes of a `machine`, with a key from the machine's UUID (docs/operate/operations.md#encrypted-disks). Default: `false`. */
   readonly diskEncryption?: boolean | undefined;
   /** Whether the node runs Vault, Galera and the shared PostgreSQL. Set it only if more nodes have a local-path volume than they need (docs/start/shapes.md). */
   readonly quorumMember?: boolean | undefined;
@@ -294,7 +294,7 @@ export type Certificates = {
   readonly email: string;
   /** Environment of Let's Encrypt: `production` issues trusted certificates. `staging` issues untrusted ones with higher rate limits, for rehearsals. @default "production" */
   readonly environment?: "staging" | "production" | undefined;
-  /** Your own certificate authority, such as step-ca (docs/applications/dns.md). Default: Let's Encrypt. */
+  /** Your own certificate authority, such as step-ca (docs/applications/host-names.md#dns-and-certificates). Default: Let's Encrypt. */
   readonly acme?: CertificatesAcme | undefined;
 };
 
@@ -321,7 +321,7 @@ export type DnsProviderCloudflare = {
   readonly name: "cloudflare";
   /** Zones at the provider, such as `example.org`. They must exist. */
   readonly zones: readonly string[];
-  /** Marks the records of this cluster. That of a former cluster takes its records over. Default: an ID that no other stack has (docs/applications/dns.md). */
+  /** Marks the records of this cluster. That of a former cluster takes its records over. Default: an ID that no other stack has (docs/applications/host-names.md#dns-and-certificates). */
   readonly ownerId?: string | undefined;
   /** Ids of these zones. Required if the token is limited to them. @default [] */
   readonly zoneIds?: readonly string[] | undefined;
@@ -332,7 +332,7 @@ export type DnsProviderRfc2136 = {
   readonly name: "rfc2136";
   /** Zones at the provider, such as `example.org`. They must exist. */
   readonly zones: readonly string[];
-  /** Marks the records of this cluster. That of a former cluster takes its records over. Default: an ID that no other stack has (docs/applications/dns.md). */
+  /** Marks the records of this cluster. That of a former cluster takes its records over. Default: an ID that no other stack has (docs/applications/host-names.md#dns-and-certificates). */
   readonly ownerId?: string | undefined;
   /** Primary name server of the zones. */
   readonly server: string;
@@ -422,7 +422,7 @@ export type DnsBackup = {
 };
 
 export type Dns = {
-  /** Cloudflare, or a name server with dynamic updates (docs/applications/dns.md). Needs the secret `dnsToken`. Default: none. */
+  /** Cloudflare, or a name server with dynamic updates (docs/applications/host-names.md#dns-and-certificates). Needs the secret `dnsToken`. Default: none. */
   readonly provider?: DnsProviderCloudflare | DnsProviderRfc2136 | undefined;
   /** Address or name to which the records of routes point, such as that of a reverse proxy or of the home router. Default: the addresses of the Gateway. */
   readonly target?: string | undefined;
@@ -959,7 +959,7 @@ export type AppsEntry = {
   readonly version?: string | undefined;
   /** Image with its tag. Required without `use` and `workloads`. */
   readonly image?: string | undefined;
-  /** `external` leaves its pods to Git or Helm (docs/applications/external-workloads.md). Default: `hybrid` runs `image`. */
+  /** `external` leaves its pods to Git or Helm (docs/applications/apps.md#pods-from-git-or-helm). Default: `hybrid` runs `image`. */
   readonly workloads?: "external" | undefined;
   /** With `workloads: external`, the labels of the pods that serve its ports. Default: `{app.kubernetes.io/name: <name>}`. */
   readonly selector?: Readonly<Record<string, string>> | undefined;
@@ -967,7 +967,7 @@ export type AppsEntry = {
   readonly site?: "vps" | "home" | undefined;
   /** Port on which the container serves HTTP. Default: none. */
   readonly port?: number | undefined;
-  /** TCP and UDP ports besides the HTTP port. With `access: home`, publishing the HTTP port gives the address `http://<node>:<port>` (docs/applications/home-access.md#without-a-domain). */
+  /** TCP and UDP ports besides the HTTP port. With `access: home`, publishing the HTTP port gives the address `http://<node>:<port>` (docs/applications/host-names.md#without-a-domain). */
   readonly ports?: readonly AppsEntryPortsEntry[] | undefined;
   /** Host names. Each gets a route with a certificate. A public one in a zone of `hybrid:dns` also gets its DNS records. */
   readonly hostname?: string | readonly string[] | undefined;
@@ -1007,7 +1007,7 @@ export type AppsEntry = {
   readonly copyDatabases?: boolean | undefined;
   /** Directories of `hybrid:sharedStorage` by path, such as `{/media: media}`. `films:2019` is a directory of the share `films` in `hybrid:shares`. Several pods and applications at home can write to them. One at the path of a ready-made volume replaces that volume, and has a backup if that had one. */
   readonly shared?: Readonly<Record<string, string>> | undefined;
-  /** Confirms that the files of these deployed volumes are in the directories of `shared` that replace them, and that no file of yours is in a directory that the application cleans (docs/applications/shares.md#where-the-photos-go). */
+  /** Confirms that the files of these deployed volumes are in the directories of `shared` that replace them, and that no file of yours is in a directory that the application cleans (docs/applications/data.md#where-the-photos-go). */
   readonly copiedToShare?: readonly string[] | undefined;
   /** What the container mounts of `volumes`, `shared`, `scratch`, `files`, `templates` and `secretFiles`: a list of their paths, or a map from a path in the container to such a path or a directory below it. Default: all of them. */
   readonly mounts?: readonly string[] | Readonly<Record<string, string>> | undefined;
@@ -1065,11 +1065,11 @@ export type AppsEntry = {
   readonly vpn?: AppsEntryVpn | undefined;
   /** `true` gives it the relay of `hybrid:smtp` as variables (docs/features/login.md#mail). Default: false. */
   readonly smtp?: boolean | undefined;
-  /** Who reaches its host names and published ports. `home`: only the LAN, also while the internet is down (docs/applications/home-access.md). Default: `public`. */
+  /** Who reaches its host names and published ports. `home`: only the LAN, also while the internet is down (docs/applications/host-names.md#lan-applications). Default: `public`. */
   readonly access?: "public" | "home" | undefined;
   /** `true` runs it on a node with a GPU, which it shares with the model server and other applications. Default: false. */
   readonly gpu?: boolean | undefined;
-  /** `postgres`, `true` or a map gives it a PostgreSQL database (docs/applications/postgres.md). `false` removes that of a ready-made application. */
+  /** `postgres`, `true` or a map gives it a PostgreSQL database (docs/applications/data.md#postgresql). `false` removes that of a ready-made application. */
   readonly database?: "postgres" | false | AppsEntryDatabase | undefined;
   /** `oidc` gives it a client of the login. `proxy` puts the login in front of it (docs/features/login.md). */
   readonly login?: "oidc" | "proxy" | false | AppsEntryLogin | undefined;
@@ -1079,9 +1079,9 @@ export type AppsEntry = {
   readonly subscribe?: readonly (string | AppsEntrySubscribeEntryType | AppsEntrySubscribeEntrySchedule)[] | undefined;
   /** `true` lets it post CloudEvents to the URL in `K_SINK`. Default: false. */
   readonly sendsEvents?: boolean | undefined;
-  /** `true` gives it an S3 bucket (docs/features/buckets.md). */
+  /** `true` gives it an S3 bucket (docs/features/harbor.md#buckets). */
   readonly bucket?: boolean | undefined;
-  /** With `use: gitlab`, `true` runs its CI jobs in the cluster (docs/features/gitlab-ci.md). Default: false. */
+  /** With `use: gitlab`, `true` runs its CI jobs in the cluster (docs/features/gitops.md#gitlab-ci). Default: false. */
   readonly runner?: boolean | undefined;
   /** With `use: gitlab`, `true` serves its container registry at its host name. Default: the value of `runner`. */
   readonly registry?: boolean | undefined;
@@ -1244,7 +1244,7 @@ export type Postgres = {
   readonly maxConnections?: number | undefined;
   /** Image of the shared cluster, built for CloudNativePG. Default: that of the release. */
   readonly image?: string | undefined;
-  /** `true` allows an image with another major version (docs/applications/postgres.md#major-upgrade). */
+  /** `true` allows an image with another major version (docs/applications/data.md#major-upgrade). */
   readonly majorUpgrade?: boolean | undefined;
   /** Continuous backup of all clusters. `cron` schedules the base backups. Default: that of `hybrid:backup`. */
   readonly backup?: PostgresBackup | undefined;
@@ -1320,7 +1320,7 @@ export type Login = {
   readonly secondFactor?: "admins" | "everyone" | "optional" | undefined;
   /** People in Authentik. @default [] */
   readonly people?: readonly LoginPeopleEntry[] | undefined;
-  /** `kubectl` by person (docs/features/kubectl.md). */
+  /** `kubectl` by person (docs/features/login.md#kubectl-and-vault-by-person). */
   readonly kubectl?: LoginKubectl | undefined;
 };
 
@@ -1531,13 +1531,13 @@ export type ClusterSettings = {
   readonly backup?: Backup | undefined;
   /** Encrypted backups of the volumes of applications in a bucket. Default: that of `hybrid:backup`. */
   readonly appBackups?: AppBackups | undefined;
-  /** Share for directories with several writers, such as media: on a machine of your own, or an NFS export (docs/applications/shares.md). Default: none. */
+  /** Share for directories with several writers, such as media: on a machine of your own, or an NFS export (docs/applications/data.md#shared-directories). Default: none. */
   readonly sharedStorage?: SharedStorage | undefined;
-  /** Further shares by name, each with the keys of `hybrid:sharedStorage`, and with `readOnly: true` if no application may write to it (docs/applications/shares.md#several-exports). Default: none. */
+  /** Further shares by name, each with the keys of `hybrid:sharedStorage`, and with `readOnly: true` if no application may write to it (docs/applications/data.md#several-exports). Default: none. */
   readonly shares?: Readonly<Record<string, SharesValue>> | undefined;
   /** The relay for the mail of the login, alerts and applications. Default: none. */
   readonly smtp?: Smtp | undefined;
-  /** The allowance of volumes at Hetzner for the claims of your own code, charts and Flux, by namespace, or by `<namespace>/<class>` for another class than `hcloud-volumes` (docs/operate/allowances.md). Applications, features and tenants bring their own, and an entry adds to it. Default: none. */
+  /** The allowance of volumes at Hetzner for the claims of your own code, charts and Flux, by namespace, or by `<namespace>/<class>` for another class than `hcloud-volumes` (docs/operate/operations.md#allowances-of-volumes-at-hetzner). Applications, features and tenants bring their own, and an entry adds to it. Default: none. */
   readonly hetznerVolumes?: Readonly<Record<string, HetznerVolumesValue>> | undefined;
   /** The number of each generated key that was rotated, such as `app/diary/SESSION_KEY: 2`. Another number gives another value (docs/runbooks/rotate-secrets.md#derived-keys). Default: 1. */
   readonly keyNumbers?: Readonly<Record<string, number>> | undefined;
@@ -1545,9 +1545,9 @@ export type ClusterSettings = {
   readonly admission?: Admission | undefined;
   /** Flux applies a Git repository (docs/features/gitops.md). */
   readonly gitops?: Gitops | undefined;
-  /** Hubble, which shows the connections of pods and what network policies drop (docs/features/hubble.md). */
+  /** Hubble, which shows the connections of pods and what network policies drop (docs/features/monitoring.md#hubble). */
   readonly hubble?: Hubble | undefined;
-  /** PostgreSQL for applications (docs/applications/postgres.md). */
+  /** PostgreSQL for applications (docs/applications/data.md#postgresql). */
   readonly postgres?: Postgres | undefined;
   /** One login for applications, Vault and kubectl (docs/features/login.md). */
   readonly login?: Login | undefined;
@@ -1555,21 +1555,21 @@ export type ClusterSettings = {
   readonly monitoring?: Monitoring | undefined;
   /** Sends metrics, logs, events and traces to a store outside (docs/features/monitoring.md). */
   readonly telemetry?: Telemetry | undefined;
-  /** Harbor, a registry with a web interface, and a cache for the nodes (docs/features/harbor.md). */
+  /** Harbor, a registry with a web interface, and a cache for the nodes (docs/features/harbor.md#harbor). */
   readonly harbor?: Harbor | undefined;
-  /** A weekly check of the cluster's own host names for known vulnerabilities (docs/features/scan.md). */
+  /** A weekly check of the cluster's own host names for known vulnerabilities (docs/features/monitoring.md#scan-your-host-names). */
   readonly scan?: Scan | undefined;
   /** Other people on the cluster, each in an isolated namespace (docs/features/tenants.md). */
   readonly tenants?: readonly TenantsEntry[] | undefined;
   /** Knative: scale to zero, events, and functions of tenants (docs/features/serverless.md). */
   readonly serverless?: Serverless | undefined;
-  /** S3 buckets on SeaweedFS, for applications and tenants (docs/features/buckets.md). */
+  /** S3 buckets on SeaweedFS, for applications and tenants (docs/features/harbor.md#buckets). */
   readonly buckets?: Buckets | undefined;
-  /** Databases, buckets and login clients that tenants create (docs/features/self-service.md). */
+  /** Databases, buckets and login clients that tenants create (docs/features/tenants.md#self-service). */
   readonly selfService?: SelfService | undefined;
   /** WireGuard through the ingress nodes (docs/features/remote-access.md). */
   readonly remoteAccess?: RemoteAccess | undefined;
-  /** The runner of the ready-made GitLab (docs/features/gitlab-ci.md). */
+  /** The runner of the ready-made GitLab (docs/features/gitops.md#gitlab-ci). */
   readonly gitlabCi?: GitlabCi | undefined;
   /** The device plugin for `graphics` and `usb` of applications, which switch it on (docs/features/devices.md). */
   readonly devices?: Readonly<Record<string, never>> | undefined;
