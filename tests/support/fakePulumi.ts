@@ -17,12 +17,16 @@ export const fakePulumi = (answer: Answer, real = new PulumiCli()): PulumiCli =>
 export const stateText = (resources: readonly StateResource[]): string =>
   JSON.stringify({ version: 3, deployment: { resources } });
 
+/** What `pulumi stack ls --json` prints. Also a stack that was never deployed can have `lastUpdate`. */
+export const stackListText = (stacks: readonly StackInfo[]): string =>
+  JSON.stringify(stacks.map((stack) => ({ lastUpdate: "2020-01-01T00:00:00.000Z", ...stack })));
+
 /** The program `pulumi` with Pulumi Cloud and these stacks. `answer` gets the commands for one stack. */
 export function pulumiProgram(stacks: readonly StackInfo[], answer: Answer) {
   const texts: Readonly<Record<string, string>> = {
     version: "v3.259.0\n",
     "whoami --json": '{"url": "https://api.pulumi.com"}',
-    "stack ls --json": JSON.stringify(stacks),
+    "stack ls --json": stackListText(stacks),
   };
   return (all: readonly string[], options: PulumiOptions): Partial<PulumiResult> => {
     const at = all.indexOf("--stack");

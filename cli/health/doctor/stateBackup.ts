@@ -1,4 +1,5 @@
 import { messageOf } from "../../../base/messageOf";
+import { isEmpty } from "../../../base/pulumi/state";
 import { sheetProblem } from "../../backups/sheet/record";
 import { positionOf } from "../../backups/state/descent";
 import {
@@ -11,7 +12,7 @@ import { outdatedBy, stockAt } from "../../backups/state/newest";
 import { BackupError } from "../../stack/bucket/backupError";
 import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 
-/** Time of the last deployment; undefined before the first one. @throws UnavailableError */
+/** When the backend has last written the stack. A backend of files also counts `pulumi stack init`. @throws UnavailableError */
 async function lastUpdate(context: CheckContext): Promise<Date | undefined> {
   const stack = (await context.state.stacks()).find(({ name }) => name === context.stack);
   return stack?.lastUpdate === undefined ? undefined : new Date(stack.lastUpdate);
@@ -23,6 +24,8 @@ const firstLines = (message: string): string =>
     .map((line) => line.trim())
     .join(" ");
 
+const notDeployed = "not deployed yet";
+
 /** The clocks of two machines differ by less. */
 const clockSkewMilliseconds = 3_600_000;
 
@@ -33,11 +36,12 @@ async function compareWith(
 ): Promise<Finding> {
   const [{ stack, state }, { store }] = [context, destination];
   const stock = await stockAt(context, destination);
-  const own = stock.newest && (await state.overview());
-  const outdated = own && outdatedBy(stack, own, [stock]);
+  const own = await state.overview();
+  const outdated = stock.newest && outdatedBy(stack, own, [stock]);
   if (outdated) return problem(stack, outdated.seen, outdated.fix.replace("\n", ". "));
+  if (isEmpty(own)) return ok(stack, notDeployed);
   // Pulumi Cloud also lists an import as an update, such as the one with which a backup raises the generation.
-  const written = own ? positionOf(own).written : 0;
+  const written = stock.newest ? positionOf(own).written : 0;
   const updated = written > 0 && written < listed.getTime() ? new Date(written) : listed;
   const latest = Math.max(Date.now(), updated.getTime()) + clockSkewMilliseconds;
   const newest = stock.backups.findLast(({ time }) => time.getTime() < latest);
@@ -56,6 +60,7 @@ export async function checkDestinations(
   const { directory, stack } = context;
   const updated = await lastUpdate(context);
   if (updated === undefined) return { findings: [] };
+  const isNew = isEmpty(await context.state.overview());
   const handle = (finding: typeof problem, fix: string) => (error: unknown) => {
     if (!(error instanceof BackupError)) throw error;
     return finding(stack, firstLines(error.message), fix);
@@ -67,7 +72,7 @@ export async function checkDestinations(
       "configure backups: docs/operate/backups.md#the-sheet-and-backups-of-the-state",
     ),
   );
-  if ("outcome" in settings) return { findings: [settings] };
+  if ("outcome" in settings) return { findings: isNew ? [] : [settings] };
   const { all, problems } = await destinationsOf(context, settings);
   const findings = await Promise.all(
     all.map((destination) =>
@@ -79,6 +84,8 @@ export async function checkDestinations(
       ),
     ),
   );
+  // An empty state needs no backup. Its only problem is a backup that shows that it had resources.
+  if (isNew) return { findings: findings.filter(({ outcome }) => outcome === "problem") };
   const unchecked = problems.map((text) => unknown(stack, firstLines(text), "check hybrid:backup"));
   const [first] = all;
   const isLocal =
@@ -104,7 +111,7 @@ export const stateBackup: Check = {
   name: "state-backup",
   run: async (context) => {
     const { findings, local } = await checkDestinations(context);
-    if (findings.length === 0) return [ok(context.stack, "not deployed yet")];
+    if (findings.length === 0) return [ok(context.stack, notDeployed)];
     if (local === undefined) return [...findings, ...(await checkSheet(context))];
     return [
       ...findings.filter(({ outcome }) => outcome !== "ok"),

@@ -3,10 +3,15 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { recordSheet } from "../../../cli/backups/sheet/record";
 import { objectPath, unverifiedPath } from "../../../cli/backups/state/objectName";
+import { pulumiProgram, stateText } from "../../support/fakePulumi";
 import { fakeContext } from "../../support/runHybrid";
 import { checkContext, runCheck } from "./checkContext";
 
 const checksum = "0".repeat(64);
+const deployed = {
+  urn: "urn:pulumi:test::hybrid::pulumi:pulumi:Stack::hybrid-test",
+  type: "pulumi:pulumi:Stack",
+};
 const recipient = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
 
 describe("the check of the state backups", () => {
@@ -33,21 +38,33 @@ describe("the check of the state backups", () => {
     mkdirSync(path.dirname(file), { recursive: true });
     writeFileSync(file, "sealed");
   };
-  const findings = async (lastUpdate?: string) => {
-    const stacks = JSON.stringify([{ name: "organization/hybrid/test", lastUpdate }]);
-    const pulumi = () => ({ stdout: stacks });
+  const findings = async (lastUpdate: string, resources = [deployed]) => {
+    const stacks = [{ name: "organization/hybrid/test", lastUpdate }];
+    const pulumi = pulumiProgram(stacks, () => ({ stdout: stateText(resources) }));
     const context = { ...checkContext({ origin: "http://127.0.0.1", pulumi }), directory };
     return runCheck(context, "state-backup");
   };
-  const check = async (lastUpdate?: string) => (await findings(lastUpdate))[0];
+  const check = async (lastUpdate: string) => (await findings(lastUpdate))[0];
   /** The same folder, as a remote that may be on another machine. */
   const useRemote = (): void => {
     const settings = { remote: `:local:${remote()}`, recipients: [recipient] };
     writeFileSync(path.join(directory, "backup.yaml"), JSON.stringify(settings));
   };
 
-  it("expects no backup before the first deployment", async () => {
-    expect(await check()).toMatchObject({ outcome: "ok", seen: "not deployed yet" });
+  it.each([
+    ["a folder", () => undefined],
+    ["a remote", useRemote],
+    [
+      "no backup.yaml",
+      () => {
+        rmSync(path.join(directory, "backup.yaml"));
+      },
+    ],
+  ])("expects no backup before the first deployment, with %s", async (_, prepare) => {
+    prepare();
+    expect(await findings("2026-11-21T09:59:00Z", [])).toMatchObject([
+      { outcome: "ok", seen: "not deployed yet" },
+    ]);
   });
 
   it("accepts a backup that is newer than the last update", async () => {

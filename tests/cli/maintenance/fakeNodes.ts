@@ -12,7 +12,7 @@ import { schematicAnnotation, schematicIdOf } from "../../../config/model/nodes/
 import { Authority } from "../../../simulation/certificates";
 import { type Listener, serveMachineApi } from "../../../simulation/machineApi/server";
 import { closeFakes, deployedProject, FakeCluster, fakeStackFile } from "../../support/fakeCluster";
-import { stateText } from "../../support/fakePulumi";
+import { stackListText, stateText } from "../../support/fakePulumi";
 import {
   type CommandInput,
   type CommandResult,
@@ -67,7 +67,7 @@ export const pulumiWith =
     if (args.includes("--import-file")) writeFileSync(args.at(-1) ?? "", "{}");
     const texts = Object.entries({
       whoami: '{"url": "s3://state"}',
-      "stack ls": '[{"name": "main"}]',
+      "stack ls": stackListText([{ name: "main" }]),
       "stack output": "{}",
       "stack export": stateText(resources),
       config: "{}",
