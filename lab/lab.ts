@@ -3,7 +3,7 @@ import path from "node:path";
 import { parse } from "yaml";
 import type { Progress } from "../cli/base/terminal/progress";
 import { provideSnapshot } from "../cli/commands/preview/simulatedSnapshot";
-import { labStack } from "../cli/stack/selectStack";
+import { labDirectoryIn, labStack } from "../cli/stack/selectStack";
 import { runEngine } from "../cli/stack/state/runEngine";
 import { PulumiCli, type PulumiResult } from "../base/pulumi/cli";
 import type { PulumiError } from "../base/pulumi/error";
@@ -43,7 +43,7 @@ import { run } from "../base/processes";
 export { LabError, type LabNetworks };
 
 /** The lab of `hybrid lab`. */
-export const labDirectory = path.join(projectDirectory(), ".lab", "lab");
+export const labDirectory = labDirectoryIn(projectDirectory());
 
 /** The networks in `Pulumi.lab.yaml`. */
 export const defaultNetworks: LabNetworks = { publicPrefix: "127.20.0", homePrefix: "127.20.1" };

@@ -1,6 +1,6 @@
 import { copyFileSync, existsSync, rmSync } from "node:fs";
 import path from "node:path";
-import { labStack } from "../cli/stack/selectStack";
+import { labProjectFolder, labStack } from "../cli/stack/selectStack";
 import { causeOf, changesOf, EngineSteps, warningsOf } from "../cli/stack/state/engineOutput";
 import type { Progress } from "../cli/base/terminal/progress";
 import { run, type RunResult } from "../base/processes";
@@ -26,7 +26,7 @@ interface UpResult {
 const overridesFile = "plan-guard.yaml";
 
 function startUp(lab: Lab, { progress, interruption }: UpRequest): Promise<RunResult> {
-  const { cwd, env } = inLabProject(lab, "project");
+  const { cwd, env } = inLabProject(lab, labProjectFolder);
   const [overrides, copy] = [path.join(lab.root, overridesFile), path.join(cwd, overridesFile)];
   if (existsSync(overrides)) copyFileSync(overrides, copy);
   else rmSync(copy, { force: true });

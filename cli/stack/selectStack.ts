@@ -9,6 +9,12 @@ import { UsageError } from "../base/command/exitCodes";
 /** The stack of `hybrid lab`. It is never the default. */
 export const labStack = "lab";
 
+/** The folder of that lab in a project. */
+export const labDirectoryIn = (project: string): string => path.join(project, ".lab", labStack);
+
+/** The folder in a lab with its copy of the stack file, and the files that the copy names. */
+export const labProjectFolder = "project";
+
 interface Workspace {
   /** Written by older versions of Pulumi. */
   readonly stack?: string;

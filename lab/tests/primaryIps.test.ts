@@ -5,6 +5,8 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import type { NodeContext } from "../../cli/deploy/nodes/context";
+import { checkRequirements } from "../../cli/deploy/up/checks";
+import { checksFor } from "../../cli/health/doctor";
 import type { DeployedNode } from "../../cli/stack/cluster/fromState";
 import { extended } from "../../cli/stack/context";
 import { hetznerRefusals, prepareServerDeletion } from "../../cli/commands/replace-node/hetzner";
@@ -51,6 +53,19 @@ describe("an existing primary IP", () => {
           `hcloud primary-ip update ${id} --auto-delete=false && hcloud primary-ip enable-protection ${id} delete`,
       ),
     );
+  });
+
+  it("is no warning of a deployment to the lab, and neither is the lab's Proxmox", async () => {
+    const warned = async (isSimulated: boolean): Promise<readonly string[]> => {
+      const doctor = extended(context(), { isSimulated });
+      const skipped = checksFor(doctor.settings)
+        .map(({ name }) => name)
+        .filter((name) => !["addresses", "volumes"].includes(name));
+      const results = await checkRequirements(doctor, skipped, new AbortController().signal);
+      return results.map(({ check }) => check);
+    };
+    expect(await warned(false)).toEqual(expect.arrayContaining(["addresses", "volumes"]));
+    expect(await warned(true)).toEqual([]);
   });
 
   it("outlives the server that a replacement deletes", async () => {

@@ -1,5 +1,5 @@
 import dns from "node:dns";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { Socket } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -74,6 +74,16 @@ it("runs the checks of the doctor that contact nobody", async () => {
   const { stdout } = await hybrid("doctor --json --stack lab");
   const checks = new Set(stdout.match(/(?<="check": ")[\w-]+/g));
   expect([[...checks], attempts]).toEqual([["versions", "pins"], []]);
+});
+
+it("runs the doctor on the lab's copy in a project without Pulumi.lab.yaml", async () => {
+  rmSync(path.join(directory, "Pulumi.lab.yaml"));
+  expect((await hybrid("doctor --stack lab")).stderr).toMatch(/there is no lab.*Fix: hybrid lab/s);
+  const copy = path.join(directory, ".lab", "lab", "project");
+  mkdirSync(copy, { recursive: true });
+  writeFileSync(path.join(copy, "Pulumi.lab.yaml"), stackFile);
+  const { stdout } = await hybrid("doctor --json --stack lab");
+  expect([stdout.includes('"check": "versions"'), attempts]).toEqual([true, []]);
 });
 
 /**

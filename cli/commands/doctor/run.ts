@@ -1,3 +1,6 @@
+import { existsSync } from "node:fs";
+import path from "node:path";
+import { FixableError } from "../../../base/fixableError";
 import { nearest } from "../../../base/nearest";
 import { UsageError } from "../../base/command/exitCodes";
 import { maskSecrets } from "../../base/terminal/printable";
@@ -6,7 +9,10 @@ import { formatJson, formatText } from "../../health/checks/report";
 import { exitCodeOfResults, runChecks } from "../../health/checks/runChecks";
 import { checksFor, coreChecks } from "../../health/doctor";
 import type { Invocation } from "../../stack/command";
+import { extended } from "../../stack/context";
 import { isOutsideItsLab, refuseLab } from "../../stack/refuseLab";
+import { labDirectoryIn, labProjectFolder } from "../../stack/selectStack";
+import { readSettings } from "../../stack/settings";
 
 interface Options {
   readonly json: boolean;
@@ -37,10 +43,23 @@ function selectChecks(checks: readonly Check[], only: readonly string[]): readon
 /** The checks that contact nobody. */
 const localChecks: readonly string[] = ["versions", "pins"];
 
-export async function run(context: Invocation<Options>): Promise<number> {
-  const { stack, state, terminal, options } = context;
+/** With the settings of the lab's copy. Only a clone has a stack file of the lab itself. @throws FixableError */
+function withLabSettings(context: Invocation<Options>): Invocation<Options> {
+  const directory = [
+    path.join(labDirectoryIn(context.directory), labProjectFolder),
+    context.directory,
+  ].find((folder) => existsSync(path.join(folder, `Pulumi.${context.stack}.yaml`)));
+  if (directory === undefined) throw new FixableError("there is no lab", "hybrid lab");
+  // The owner's backend has no state of the lab.
+  const settings = readSettings(directory, context.stack, { readState: () => undefined });
+  return extended(context, { settings });
+}
+
+export async function run(invocation: Invocation<Options>): Promise<number> {
+  const { stack, state, terminal, options } = invocation;
   const { json } = options;
   const isLab = isOutsideItsLab(stack);
+  const context = isLab ? withLabSettings(invocation) : invocation;
   if (!isLab) await context.prepare({ tools: [], passphrase: "optional" });
   const only = isLab && options.only.length === 0 ? localChecks : options.only;
   // One export serves the settings and all checks. Each check that needs it reports its failure.

@@ -4,6 +4,7 @@ import { type CheckContext, findingText } from "../../health/checks/check";
 import { formatText } from "../../health/checks/report";
 import { type CheckResult, runChecks } from "../../health/checks/runChecks";
 import { checksFor } from "../../health/doctor";
+import type { UpContext } from "./context";
 import { skippable } from "./skippableChecks";
 
 /** The checks that can pass before a first deployment. */
@@ -34,15 +35,16 @@ async function interrupted(interruption: AbortSignal): Promise<never> {
  * @throws Error with those that do
  */
 export async function checkRequirements(
-  doctor: CheckContext,
+  doctor: CheckContext & Pick<UpContext, "isSimulated">,
   skipped: readonly string[],
   interruption: AbortSignal,
 ): Promise<readonly CheckResult[]> {
   interruption.throwIfAborted();
   const omitted = [...covered, ...unrelated, ...skipped];
-  const checks = checksFor(doctor.settings).filter(
-    ({ name, skippedWith = name }) => !omitted.includes(skippedWith),
-  );
+  const checks = checksFor(doctor.settings)
+    .filter(({ name, skippedWith = name }) => !omitted.includes(skippedWith))
+    // The others would advise on simulated accounts and buckets, which the owner cannot change.
+    .filter(({ name }) => !doctor.isSimulated || required.includes(name));
   const results = await Promise.race([runChecks(doctor, checks), interrupted(interruption)]).catch(
     (error: unknown) => {
       setTimeout(() => process.exit(), 2_000).unref();
