@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=config/stack.schema.json
+# yaml-language-server: $schema=node_modules/hybrid/config/stack.schema.json
 # The cluster runs at home, and one VPS is its ingress node. docs/start/shapes.md compares the shapes.
 config:
   hybrid:cluster:

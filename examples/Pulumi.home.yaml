@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=config/stack.schema.json
+# yaml-language-server: $schema=node_modules/hybrid/config/stack.schema.json
 # Three VMs on three Proxmox hosts, without a VPS. The cluster survives the loss of any host. docs/start/shapes.md compares the shapes.
 config:
   hybrid:cluster:

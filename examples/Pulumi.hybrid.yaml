@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=config/stack.schema.json
+# yaml-language-server: $schema=node_modules/hybrid/config/stack.schema.json
 # Two VPS and two VMs. The cluster survives the loss of any node, and of the home site. docs/start/shapes.md compares the shapes.
 config:
   hybrid:cluster:

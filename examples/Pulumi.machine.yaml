@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=config/stack.schema.json
+# yaml-language-server: $schema=node_modules/hybrid/config/stack.schema.json
 # One machine of your own runs everything, without Proxmox. Each reboot is downtime. See docs/start/machines.md.
 config:
   hybrid:cluster:

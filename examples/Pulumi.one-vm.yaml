@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=config/stack.schema.json
+# yaml-language-server: $schema=node_modules/hybrid/config/stack.schema.json
 # One VM at home runs everything. Each reboot is downtime. docs/start/shapes.md compares the shapes.
 config:
   hybrid:cluster:

@@ -8,6 +8,8 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { recipientOf } from "../../cli/backups/state/identity";
+import { loadBackupSettings } from "../../cli/backups/state/settings";
 import { type CommandInput, type FakeProgram, runHybrid } from "../support/runHybrid";
 
 /** Pulumi wrote its salt for the passphrase `recorded`. */
@@ -79,7 +81,19 @@ it("lists the secrets without a passphrase and without Pulumi", async () => {
   expect(calls).toEqual([]);
 });
 
-it("keeps the keys of Sealed Secrets", async () => {
+it("generates the identity of the state's backups once, and keeps the keys of Sealed Secrets", async () => {
+  const first = await secret("generate", { env });
+  expect([first.stdout, first.calls]).toEqual([
+    expect.stringContaining("generated keys/age-identity.txt"),
+    [],
+  ]);
+  const { recipients } = await loadBackupSettings(directory, {}, "backup");
+  expect(recipients).toEqual([await recipientOf(directory)]);
+  expect((await secret("generate", { env })).stdout).toContain("nothing was changed");
+});
+
+it("generates no identity if the backups have a recipient", async () => {
+  writeFileSync(path.join(directory, "backup.yaml"), "recipients: [age1other]\n");
   const { stdout, calls } = await secret("generate", { env });
   expect([stdout, calls]).toEqual([expect.stringContaining("nothing was changed"), []]);
 });

@@ -47,7 +47,7 @@ it("refuses a project without the snapshot, and prints the commands that create 
   expect([project.cloud.all("image"), project.cloud.all("server")]).toEqual([[], []]);
 
   const commands = output.match(/^ +(printf|hcloud-upload-image) .*/gm) ?? [];
-  const stubs = 'curl() { cat; }; hcloud-upload-image() { echo "$*" >&2; }';
+  const stubs = 'node() { cat; }; hcloud-upload-image() { echo "$*" >&2; }';
   const { stdout: schematic, stderr: upload } = await project.shell(
     [stubs, ...commands].join("\n"),
   );

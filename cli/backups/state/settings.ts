@@ -63,12 +63,12 @@ type Command = "backup" | "list" | "restore";
 
 const fixes = {
   remote: `create a remote with 'rclone config', then set remote in ${settingsFile}, or use --remote <name>:<path> for one run`,
-  recipients: "use the public key that this command prints: age-keygen -y identity.txt",
+  recipients: "copy it from the line '# public key' of its identity, such as keys/age-identity.txt",
 };
 
 const missingRecipients =
-  "recipients: expected at least one age public key, got none. Fix: run 'age-keygen -o identity.txt', " +
-  "store this file on another machine, and add the printed public key below 'recipients:'";
+  "recipients: expected at least one age public key, got none. Fix: copy keys/age-identity.txt from the machine " +
+  "that has it. If there is none, run 'hybrid secret generate'";
 
 const emptyFile: YamlFile = { value: {}, problems: [], lineOf: () => undefined };
 

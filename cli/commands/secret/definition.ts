@@ -36,6 +36,8 @@ export const secretCommands = [
   defineCommand({
     name: "secret generate",
     summary: "generate the certificate and the key of Sealed Secrets, unless they are set",
+    details:
+      "If the backups of the state have no recipient, it also writes keys/age-identity.txt, and backup.yaml unless that exists.",
     stack: true,
     options: {
       rotate: { description: "generate a new pair, and keep the former keys for decryption" },

@@ -10,8 +10,8 @@ import type { Invocation } from "../../stack/command";
 import { defaultStack, stacksWithCluster } from "../../stack/selectStack";
 import { talosVersionsOf } from "../../stack/state/talosVersions";
 
-/** No command of hybrid runs these, so a pipeline goes on without them. */
-const forRunbooks: readonly ToolName[] = ["hcloud", "bao"];
+/** Only steps of the manual need these beforehand, so a pipeline goes on without them. */
+const forRunbooks: readonly ToolName[] = ["hcloud", "hcloud-upload-image", "bao"];
 
 interface Options {
   readonly etcd: boolean;

@@ -263,7 +263,8 @@ const table = {
   },
   alerts: {
     message: "Who tells you when an application or a backup fails?",
-    description: "how alerts reach you; by default none",
+    description:
+      "how alerts reach you; by default ntfy in a question or with --ntfy-url-file, else none",
     value: "way",
     choices: ["ntfy", "none"],
   },

@@ -65,6 +65,7 @@ export const projectFiles: Readonly<Record<string, string>> = {
     "/restore.*.json",
     "",
     "# Secrets that commands write here.",
+    "/backups/",
     "/etcd-snapshots/",
     "/export/",
     "/keys/",

@@ -71,7 +71,7 @@ describe("backup.yaml", () => {
         /^ {2}backup\.yaml: line 1: remote: expected .*absolute path, got "there"\. Fix: .*'rclone config'/,
       ),
       expect.stringMatching(
-        /^ {2}backup\.yaml: line 2: recipients\[0\]: .*, got "age1nobody"\. Fix: .*age-keygen -y/,
+        /^ {2}backup\.yaml: line 2: recipients\[0\]: .*, got "age1nobody"\. Fix: .*# public key/,
       ),
       "  backup.yaml: line 3: keep.count: expected at least 1, got 0. Fix: set it to at least 1",
       "  backup.yaml: line 3: keep.dayz: unknown key, expected one of count, days. Fix: rename it to days",
@@ -84,7 +84,7 @@ describe("backup.yaml", () => {
     const message = await errorOf({}, "backup");
     expect(message).toContain("2 problems");
     expect(message).toContain("--remote <name>:<path>");
-    expect(message).toContain("age-keygen -o identity.txt");
+    expect(message).toContain("hybrid secret generate");
   });
 
   it("does not print secrets in REMOTE or private keys in recipients", async () => {

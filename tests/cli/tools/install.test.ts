@@ -317,7 +317,7 @@ describe("'hybrid tools' on a Mac", () => {
     const { code, stdout } = await hybridTools("--etcd");
     expect([code, installed()]).toEqual([
       0,
-      "bao etcdutl hcloud helm kubectl pulumi rclone talosctl",
+      "bao etcdutl hcloud hcloud-upload-image helm kubectl pulumi rclone talosctl",
     ]);
     expect(stdout).toMatch(
       /^The tools are installed.*\n.*\.tools\/bin:.*node_modules\/\.bin':"\$PATH"\n$/,
@@ -330,7 +330,7 @@ describe("'hybrid tools' on a Mac", () => {
     const { code, stdout, stderr } = await hybridTools();
     expect([code, installed(), readdirSync(bin)]).toEqual([
       0,
-      "hcloud helm kubectl pulumi rclone talosctl",
+      "hcloud hcloud-upload-image helm kubectl pulumi rclone talosctl",
       ["python3"],
     ]);
     expect(stderr).toMatch(
@@ -342,7 +342,10 @@ describe("'hybrid tools' on a Mac", () => {
   it("fails without the release of Pulumi, but installs the others", async () => {
     remove("pulumi");
     const { code, stderr } = await hybridTools();
-    expect([code, installed()]).toEqual([1, "bao hcloud helm kubectl rclone talosctl"]);
+    expect([code, installed()]).toEqual([
+      1,
+      "bao hcloud hcloud-upload-image helm kubectl rclone talosctl",
+    ]);
     expect(stderr).toMatch(/^http.*pulumi.*: HTTP status 404. Fix: /m);
   });
 
@@ -410,7 +413,10 @@ describe("'hybrid tools' on a Mac", () => {
   it("fails if hcloud has a wrong checksum", async () => {
     served[urls.hcloud ?? ""] = { body: program };
     const { code, stderr } = await hybridTools();
-    expect([code, installed()]).toEqual([1, "bao helm kubectl pulumi rclone talosctl"]);
+    expect([code, installed()]).toEqual([
+      1,
+      "bao hcloud-upload-image helm kubectl pulumi rclone talosctl",
+    ]);
     expect(stderr).toContain("its SHA-256 is not the published one");
   });
 });
