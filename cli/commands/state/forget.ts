@@ -11,7 +11,7 @@ export async function run(invocation: Invocation): Promise<number> {
   if (hasSite(settings, "home")) {
     throw new UsageError(
       "hybrid:nodes: still has nodes at home",
-      "remove them first (docs/runbooks/nodes.md#shrink-the-cluster). For a new Proxmox host: hybrid restore --lost home",
+      "remove them first (docs/runbooks/nodes.md#continue-without-home). For a new Proxmox host: hybrid restore --lost home",
     );
   }
   const pulumi = invocation.pulumi.with({ interrupts: "nobody" });
