@@ -1,4 +1,4 @@
-# Remote and recipients of the encrypted state backups. See docs/operate/backups.md#the-sheet-and-backups-of-the-state.
+# Remote and recipients of the encrypted state backups. See docs/operate/backups.md#backups-of-the-state.
 # cli/backups/state/settings.ts lists all keys and defaults. After `hybrid init`, the remote is the folder backups/ and the
 # recipient is keys/age-identity.txt, unless you set others here.
 

@@ -111,7 +111,7 @@ function bucketTasks({ status, backup, isFirst }: UpResult): readonly string[] {
     ];
   return backup.isLocal
     ? [
-        `${local} Set hybrid:backup, or 'remote' in backup.yaml (docs/operate/backups.md#the-sheet-and-backups-of-the-state).`,
+        `${local} Set hybrid:backup, or 'remote' in backup.yaml (docs/operate/backups.md#backups-of-the-state).`,
       ]
     : [];
 }

@@ -67,10 +67,7 @@ export async function checkDestinations(
   };
   // Without valid settings there are no backups. A remote that does not respond can have some.
   const settings = await stackSettings(directory, stack, "backup", process.env["REMOTE"]).catch(
-    handle(
-      problem,
-      "configure backups: docs/operate/backups.md#the-sheet-and-backups-of-the-state",
-    ),
+    handle(problem, "configure backups: docs/operate/backups.md#backups-of-the-state"),
   );
   if ("outcome" in settings) return { findings: isNew ? [] : [settings] };
   const { all, problems } = await destinationsOf(context, settings);

@@ -136,7 +136,7 @@ function memoryCause(context: StatusContext, container: PodContainer): Cause {
   const key = isMain(context, container) ? "memoryLimitMiB" : `the memory of ${container.name}`;
   const next = context.entry
     ? `raise ${key} in ${entryOr(context, "")}`
-    : `raise its memory limit (docs/operate/everyday.md#causes). To see the pod: ${describePod(container.pod)}`;
+    : `raise its memory limit (docs/operate/everyday.md#an-application-is-down). To see the pod: ${describePod(container.pod)}`;
   return { kind: "memory", cause, next };
 }
 

@@ -131,7 +131,7 @@ describe("the check of the state backups", () => {
     writeFileSync(path.join(directory, "backup.yaml"), JSON.stringify(settings));
     const found = await check("2026-11-21T10:00:00Z");
     expect(found).toMatchObject({ outcome: "problem" });
-    expect(found?.fix).toContain("docs/operate/backups.md#the-sheet-and-backups-of-the-state");
+    expect(found?.fix).toContain("docs/operate/backups.md#backups-of-the-state");
   });
 
   it("reports unknown if the remote does not respond", async () => {
