@@ -49,8 +49,7 @@ const rules = [
     fix: "add --allow-git=root after the npm command",
   },
   {
-    // That page has commands for the clone before its update.
-    files: texts.filter((file) => file !== "docs/operate/older-releases.md"),
+    files: texts,
     patterns: [
       /\bmake (preview|lab|doctor|credentials|upgrade|replace-node|recover|render|plan-guard|tools|(state|app)-\w+)\b/,
     ],
