@@ -84,7 +84,6 @@ export const paperless: ReadyMade = {
       impact: "the classification by AI can disclose other users' data",
     },
   ],
-  tested: "3.0.5, not repeated: uploads, a WebSocket",
   database: "postgres",
   peakConnections: ({ PARALLEL_REQUESTS, GRANIAN_WORKERS, PAPERLESS_WEBSERVER_WORKERS = 1 }) =>
     (Number(PARALLEL_REQUESTS) + 3) * Number(GRANIAN_WORKERS ?? PAPERLESS_WEBSERVER_WORKERS) + 7,
