@@ -5,7 +5,7 @@ import type { Report } from "../../../cli/health/status/report";
 import type { DrillContext } from "../harness/drill";
 import { type Conversation, requireEnd, types } from "../harness/hybrid";
 import { type Owner, stack } from "../harness/owner";
-import { gettingStartedSteps } from "../../support/readme";
+import { gettingStartedSteps, pageText } from "../../support/readme";
 
 /* The steps of Getting started. The commands and answers come from the page. */
 
@@ -31,7 +31,8 @@ function answersOf(own: Answers): Map<string, string> {
     ["Home Assistant"],
     ["No", "Yes"],
   ];
-  const rows = [...gettingStartedSteps().matchAll(/^\| (.*?) +\| (.*?) +\|$/gm)]
+  const step = pageText("docs/start/getting-started.md#2-describe-the-cluster");
+  const rows = [...step.matchAll(/^\| (.*?) +\| (.*?) +\|$/gm)]
     .slice(2)
     .map(([, question = "", answer = ""]) => [question, answer] as const);
   return new Map(
