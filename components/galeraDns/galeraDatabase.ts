@@ -5,6 +5,7 @@ import type { Settings } from "../../config/sections/settings";
 import { placementOf } from "../../config/model/nodes/placement";
 import { resourceHook } from "../shared/run/hooks";
 import { ClusterProvider } from "../shared/kubernetes/clusterProvider";
+import type { InCluster } from "../hybridCluster/inCluster";
 import { installChart } from "../shared/helm/charts";
 import { createRecipient } from "../shared/uploads/sealBackup";
 import { dnsBackupSpec } from "./backupJob";
@@ -45,8 +46,9 @@ export interface GaleraDatabaseArgs {
   readonly credentials: Pick<DnsCredentials, "databasePasswords" | "keys">;
   /** Required if the stack file configures backups. */
   readonly backupKeys?: BackupKeys | undefined;
+  /** It follows the storage. */
   readonly namespace: pulumi.Resource;
-  readonly dependsOn: readonly pulumi.Resource[];
+  readonly operator: pulumi.Resource;
 }
 
 const apiVersion = "k8s.mariadb.com/v1alpha1";
@@ -65,36 +67,45 @@ const rolloutConditions = ({
   `jsonpath={.status.readyReplicas}=${String(replicas)}`,
 ];
 
-/**
- * Creates mariadb-operator, the Galera cluster, the accounts, the tables and the backups. Objects of the
- * operator depend on it, because they can be deleted only while it runs.
- *
- * @returns dependencies of the name servers
- */
-export function createGaleraDatabase(
+/** Installs mariadb-operator. It has no volume, so it does not wait for the storage. */
+export function installMariaDbOperator(
   name: string,
-  { settings, credentials, backupKeys, namespace, dependsOn }: GaleraDatabaseArgs,
+  { cluster, dependsOn = [] }: InCluster,
   parent: pulumi.Resource,
-): readonly pulumi.Resource[] {
-  const child = { parent };
-  const operatorNamespace = new k8s.core.v1.Namespace(
+): pulumi.Resource {
+  const namespace = new k8s.core.v1.Namespace(
     `${name}-mariadb-operator`,
     { metadata: { name: charts.mariaDbOperator.namespace } },
-    { ...child, dependsOn: [...dependsOn] },
+    { parent, dependsOn: [...cluster.network.podNetwork, ...dependsOn] },
   );
   // `retainOnDelete`, because deleting the CRDs deletes every database.
   const crds = installChart(
     `${name}-mariadb-operator-crds`,
     charts.mariaDbOperatorCrds,
     {},
-    { ...child, dependsOn: [...dependsOn, operatorNamespace], retainOnDelete: true },
+    { parent, dependsOn: [namespace], retainOnDelete: true },
   );
-  const operator = installChart(
+  return installChart(
     `${name}-mariadb-operator`,
     charts.mariaDbOperator,
-    mariaDbOperatorValues(placementOf(settings)),
-    { ...child, dependsOn: [crds, operatorNamespace] },
+    mariaDbOperatorValues(placementOf(cluster.settings)),
+    // cert-manager issues the certificate of its webhook.
+    { parent, dependsOn: [crds, namespace, cluster.certManager] },
   );
+}
+
+/**
+ * Creates the Galera cluster, the accounts, the tables and the backups. Objects of the
+ * operator depend on it, because they can be deleted only while it runs.
+ *
+ * @returns dependencies of the name servers
+ */
+export function createGaleraDatabase(
+  name: string,
+  { settings, credentials, backupKeys, namespace, operator }: GaleraDatabaseArgs,
+  parent: pulumi.Resource,
+): readonly pulumi.Resource[] {
+  const child = { parent };
   const passwords = databaseAccounts.map(
     (account) =>
       new k8s.core.v1.Secret(

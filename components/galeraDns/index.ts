@@ -17,7 +17,7 @@ import { installChart } from "../shared/helm/charts";
 import { openDigest } from "../shared/workloads/configHash";
 import { externalDnsValues, pdnsWebhookValues, powerDnsOperatorValues } from "./chartValues";
 import { backupSummary } from "./databaseObjects";
-import { type BackupKeys, createGaleraDatabase } from "./galeraDatabase";
+import { type BackupKeys, createGaleraDatabase, installMariaDbOperator } from "./galeraDatabase";
 import { apiKeySecret, dnsNamespace } from "./names";
 import { dsCommand } from "./nameServerConfiguration";
 import { createNameServers } from "./nameServers";
@@ -51,9 +51,10 @@ export class GaleraDns extends pulumi.ComponentResource {
 
     // The database, and the name servers that answer from it.
     const namespace = createNamespace(name, dependsOn, this);
+    const databaseOperator = installMariaDbOperator(name, args, this);
     const database = createGaleraDatabase(
       name,
-      { settings, credentials, backupKeys, namespace, dependsOn },
+      { settings, credentials, backupKeys, namespace, operator: databaseOperator },
       this,
     );
     const endpoints = dns.nameServers.map(({ node }) => ({ node, address: addressOf(node) }));

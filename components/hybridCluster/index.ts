@@ -14,7 +14,7 @@ import type { ClusterNode } from "../talosNode";
 import { reportPendingSchematics } from "../talosNode/machineConfig/pendingSchematics";
 import { completeCluster, type CompletedCluster, type HybridClusterInputs } from "./arguments";
 import { clusterAccess } from "./members/access";
-import { clusterMembers, type MembersWithWorkers } from "./members/members";
+import { type ClusterMembers, clusterMembers, type MembersWithWorkers } from "./members/members";
 import type { PersistentAuth } from "./persistentAuth";
 import { policyInputs } from "./policyInputs";
 import { type ClusterSecrets, secretsFrom } from "./secrets";
@@ -54,6 +54,8 @@ export class HybridCluster extends pulumi.ComponentResource {
   public readonly kubernetes: k8s.Provider;
   /** Cilium and the Gateway API. */
   public readonly network: ClusterNetwork;
+  /** cert-manager with its ClusterIssuers. */
+  public readonly certManager: pulumi.Resource;
   /** Network, storage with its allowances, and cert-manager, which workloads depend on. */
   public readonly platform: readonly pulumi.Resource[];
   // Private, so that a cluster among the stack outputs does not export them.
@@ -102,7 +104,7 @@ export class HybridCluster extends pulumi.ComponentResource {
     // The platform in Kubernetes.
     const inCluster = { parent: this, provider: this.kubernetes };
     const configurations = joinedConfigurations(members.nodes);
-    this.network = createNetwork(name, args, this.mtu, configurations, inCluster);
+    this.network = createNetwork(name, args, this.mtu, members, inCluster);
     if (inputs.hasGateway !== false) sharedGateway(`${name}-network`, { cluster: this });
     const { podNetwork } = this.network;
     const { policies = [], quotas = [] } = hasVendor(settings, "hetzner")
@@ -117,9 +119,9 @@ export class HybridCluster extends pulumi.ComponentResource {
       { settings, hcloudToken: args.hcloudCsiToken, dependsOn: [...podNetwork, ...policies] },
       inCluster,
     );
-    const certManager = createCertManager(name, settings, podNetwork, inCluster);
+    this.certManager = createCertManager(name, settings, podNetwork, inCluster);
     const runtimes = createRuntimes(name, settings, { ...inCluster, dependsOn: configurations });
-    this.platform = [...podNetwork, storage, ...quotas, certManager, ...runtimes];
+    this.platform = [...podNetwork, storage, ...quotas, this.certManager, ...runtimes];
 
     this.registerOutputs({ mtu: this.mtu });
   }
@@ -186,12 +188,11 @@ function createProvider(
   );
 }
 
-/** @param configurations those of the nodes */
 function createNetwork(
   name: string,
   { settings, gatewayApiChart }: CompletedCluster,
   mtu: MtuChain,
-  configurations: readonly pulumi.Resource[],
+  { nodes, controlPlanes }: ClusterMembers,
   opts: pulumi.ComponentResourceOptions,
 ): ClusterNetwork {
   return new ClusterNetwork(
@@ -204,8 +205,9 @@ function createNetwork(
       hasOwnMachines: hasVendor(settings, "nobody"),
       overrides: settings.helmValues["cilium"],
       featureValues: featureCiliumValues(settings),
+      controlPlanes: joinedConfigurations(controlPlanes),
       // Cilium runs on all nodes, so its update must not coincide with a restart of a node.
-      dependsOn: configurations,
+      dependsOn: joinedConfigurations(nodes),
     },
     opts,
   );

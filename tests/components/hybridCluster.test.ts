@@ -185,10 +185,11 @@ describe("HybridCluster", () => {
     expect([opts.hooks, dependsOn]).toEqual([undefined, []]);
   });
 
-  it("installs the first release after all nodes are configured", () => {
+  it("installs the CRDs of the Gateway API after the control planes, and Cilium after all nodes", () => {
     const configured = ofType(built, applyType).map(({ name }) => name);
-    const definitions = built.resources.find(({ name }) => name === "hybrid-network-gateway-api");
-    expect(definitions?.dependsOn).toEqual(configured);
+    const [definitions, cilium] = ofType(built, "kubernetes:helm.sh/v3:Release");
+    expect(definitions?.dependsOn).toEqual(["talos-vps-cp-0", "talos-vps-cp-1", "talos-pve-cp-0"]);
+    expect(cilium?.dependsOn).toEqual(["hybrid-network-gateway-api", ...configured]);
   });
 
   it("configures the control planes one by one, then the workers", () => {

@@ -24,9 +24,12 @@ export function standInCluster(
 ): HybridCluster {
   const valueOf = (key: string): pulumi.Output<string> =>
     pulumi.secret(secrets[key] ?? bucketKeys[key] ?? `confidential-${key}`);
+  const earlier = new Earlier(opts);
   return {
     ...parts,
-    platform: [new Earlier(opts)],
+    network: { podNetwork: [earlier] },
+    certManager: earlier,
+    platform: [earlier],
     secrets: (keys: readonly string[]) =>
       Object.fromEntries(keys.map((key) => [key, valueOf(key)])),
   } as unknown as HybridCluster;

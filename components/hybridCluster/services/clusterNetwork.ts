@@ -21,6 +21,8 @@ export interface ClusterNetworkArgs extends Dependencies {
   readonly mtu: MtuChain;
   /** Directory of the chart with the CRDs of the Gateway API. */
   readonly gatewayApiChart: string;
+  /** What the CRDs wait for. They need only the API servers. Default: `dependsOn`. */
+  readonly controlPlanes?: readonly pulumi.Resource[];
   /** Default: that of a hybrid cluster. */
   readonly placement?: ClusterPlacement;
   /** How clients reach the Gateway. Default: directly, at the addresses of the nodes. */
@@ -43,7 +45,7 @@ export class ClusterNetwork extends pulumi.ComponentResource {
     args: ClusterNetworkArgs,
     opts?: pulumi.ComponentResourceOptions,
   ) {
-    const { mtu, gatewayApiChart, dependsOn = [] } = args;
+    const { mtu, gatewayApiChart, dependsOn = [], controlPlanes = dependsOn } = args;
     super("hybrid:cluster:ClusterNetwork", name, { mtuBytes: mtu.ciliumMtuBytes }, opts);
 
     // Cilium checks for the CRDs only at its start. Their deletion would delete all routes, so they
@@ -52,7 +54,7 @@ export class ClusterNetwork extends pulumi.ComponentResource {
       `${name}-gateway-api`,
       gatewayApi(gatewayApiChart),
       {},
-      { parent: this, dependsOn: [...dependsOn], retainOnDelete: true },
+      { parent: this, dependsOn: [...controlPlanes], retainOnDelete: true },
     );
     const values = mergeValues(
       ciliumValues(mtu, args.placement, args.gateway),
@@ -60,7 +62,7 @@ export class ClusterNetwork extends pulumi.ComponentResource {
     );
     const cilium = installChart(name, charts.cilium, values, {
       parent: this,
-      dependsOn: [gatewayCrds],
+      dependsOn: [gatewayCrds, ...dependsOn],
     });
     const rollouts = awaitRollouts(
       name,
