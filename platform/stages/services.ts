@@ -69,8 +69,8 @@ export function createServices(
   const backupServer = createBackups(stack);
 
   const features = createFeatures(
-    { ...featureArgsOf(stack), namespaceOwners: { dns } },
-    { provider, dependsOn: [...cluster.platform, vault] },
+    { ...featureArgsOf(stack), vault, namespaceOwners: { dns } },
+    { provider, dependsOn: cluster.platform },
     firstFeatures,
   );
   const featureSecrets = features.components.flatMap(({ sharedSecrets }) => sharedSecrets);

@@ -136,6 +136,13 @@ export interface FeaturePort {
   readonly description: string;
 }
 
+/** Objects of a plan that keep their order. They follow the earlier objects that are in no branch. */
+export interface Branch {
+  readonly objects: readonly Pick<ObjectName, "kind" | "name">[];
+  /** The namespace of the only application or feature that waits for them. Default: all that use the feature wait. */
+  readonly onlyFor?: string;
+}
+
 /** By the key of a feature, what others can ask of it. Each adds its own member, in its `requests.ts`. */
 // oxlint-disable-next-line typescript/no-empty-object-type
 export interface Requests {}
@@ -155,12 +162,8 @@ export interface Plan {
   readonly releases?: readonly PlannedRelease[];
   /** Created in this order after the releases, and deleted before them. */
   readonly objects?: readonly PlannedObject[];
-  /** The `objects` that one application needs. No other application and no feature waits for them. */
-  readonly onlyFor?: readonly {
-    readonly kind: string;
-    readonly name: string;
-    readonly app: string;
-  }[];
+  /** Parts of `objects` that do not wait for each other. */
+  readonly branches?: readonly Branch[];
   /** Its webhooks or admission policies see the objects of all applications, so each is deployed after it. */
   readonly precedesApps?: true;
   /**
@@ -168,9 +171,11 @@ export interface Plan {
    * needs no other feature, and is created without waiting for Vault.
    */
   readonly precedesServices?: true;
+  /** It uses nothing of Vault, External Secrets, Sealed Secrets and Reloader, so it is created without waiting for them. */
+  readonly isIndependentOfVault?: true;
   /** What a repair or an upgrade deploys instead, while admission does not yet enforce in the reserved namespaces. */
   readonly beforeEnforcement?: Pick<Plan, "prerequisites" | "releases">;
-  /** Keys of features that it is created after if they are on. It needs none of them. */
+  /** Keys of features whose releases it waits for, such as for their CRDs, if they are on. It needs none of them. */
   readonly follows?: readonly string[];
   readonly fixedSettings?: readonly PlannedFixedSetting[];
   /** Its key `site` is not set, so its volumes are at `bulkSite`. A run that changes that site asks for the key. */

@@ -1,4 +1,4 @@
-import { keepAnnotation, type Plan } from "./plan";
+import { type Branch, keepAnnotation, type Plan } from "./plan";
 import type { PlannedObject } from "../../../base/kubernetes/object";
 
 /** The namespaces of a plan as objects. */
@@ -35,3 +35,7 @@ export const isKept = ({ kind, metadata }: PlannedObject): boolean =>
 /** `flux-system/flux`, or the name of a cluster-scoped object. */
 export const qualifiedName = ({ name, namespace }: PlannedObject["metadata"]): string =>
   namespace === undefined ? name : `${namespace}/${name}`;
+
+/** The objects as a branch of a plan lists them. */
+export const namesOf = (objects: readonly PlannedObject[]): Branch["objects"] =>
+  objects.map(({ kind, metadata: { name } }) => ({ kind, name }));

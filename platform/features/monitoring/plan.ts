@@ -103,19 +103,22 @@ export const planMonitoring = (
   };
   if (own.alertsOnly) {
     return {
-      ...collectionPlan({ scraper, requests, workloads: alerting }, core),
+      ...collectionPlan({ scraper, requests, chains: [alerting] }, core),
       ...common,
       kept: "No alert is sent any more. The volume keeps the metrics.",
     };
   }
   const login = hostname === undefined ? undefined : loginOf(enabled, grafanaName, core);
-  const workloads = [
-    operator(site),
-    ...alerting,
-    loki(own, site),
-    collector(scraper, { exporter: { endpoint: `${lokiUrl}/otlp` } }),
-    grafana(own, site, login),
-    agent(scraper, core),
+  const chains = [
+    // The watcher alerts while Prometheus restarts, and a failed update stops before it reaches both.
+    [operator(site), ...alerting],
+    // A sender that restarts loses its queue unless its receiver runs.
+    [
+      loki(own, site),
+      collector(scraper, { exporter: { endpoint: `${lokiUrl}/otlp` } }),
+      agent(scraper, core),
+    ],
+    [grafana(own, site, login)],
   ];
   const url = hostname && `https://${hostname}`;
   const client: LoginRequest | undefined = login && {
@@ -129,7 +132,7 @@ export const planMonitoring = (
   };
   const pods = { labels: { [appName]: grafanaName }, port: grafanaPort };
   const route = { namespace, service: grafanaName, port: grafanaPort, pods };
-  const collection = collectionPlan({ scraper, requests, workloads, openPort: grafanaPort }, core);
+  const collection = collectionPlan({ scraper, requests, chains, openPort: grafanaPort }, core);
   return {
     ...collection,
     ...common,

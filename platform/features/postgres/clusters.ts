@@ -93,7 +93,7 @@ export function clustersOf(
   return [...(hasShared ? [shared(own, core, inShared)] : []), ...others];
 }
 
-/** The application whose own instance it is. Nothing else waits for such a cluster. */
+/** The application whose own instance it is. A restore of such a cluster delays nothing else. */
 export const appOf = ({ databases: [only] }: Cluster): string | undefined =>
   only?.site && only.path.endsWith(".database") ? only.app : undefined;
 

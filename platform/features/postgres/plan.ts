@@ -8,6 +8,7 @@ import type {
   PlannedPods,
   PlannedRelease,
 } from "../../../config/model/plans/plan";
+import { namesOf } from "../../../config/model/plans/planObjects";
 import type { PlannedObject } from "../../../base/kubernetes/object";
 import type { Received } from "../../plans/requests";
 import type { App } from "../../apps/model/apps";
@@ -24,7 +25,7 @@ import {
   cloudNativePg,
   operatorVersion,
 } from "./chart";
-import { appOf, type Cluster, clusterObject, clustersOf, networkPolicy } from "./clusters";
+import { type Cluster, clusterObject, clustersOf, networkPolicy } from "./clusters";
 import { burstWarnings, roleConnections } from "./connections";
 import {
   appDatabase,
@@ -220,11 +221,13 @@ export function planPostgres(
       ...(backup ? [release(barmanCloud, core, withoutLeader)] : []),
     ],
     objects: [...(backup ? [objectStore(backup)] : []), ...clusters.flatMap(objectsOf)],
-    onlyFor: clusters.flatMap((cluster) => {
-      const app = appOf(cluster);
-      if (app === undefined) return [];
-      return objectsOf(cluster).map(({ kind, metadata: { name } }) => ({ kind, name, app }));
+    // They follow the shared cluster, whose update finds a bad image without an outage.
+    branches: clusters.flatMap((cluster) => {
+      const [database] = cluster.databases;
+      if (database?.site === undefined) return [];
+      return { objects: namesOf(objectsOf(cluster)), onlyFor: database.app };
     }),
+    isIndependentOfVault: true,
     data: clusters.flatMap((cluster) => dataOf(cluster, own)),
     backups: clusters.map((cluster) => plannedBackup(cluster, backup)),
     asks: monitored(monitoringOf(own, core, clusters), enabled),

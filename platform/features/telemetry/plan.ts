@@ -41,7 +41,7 @@ export const planTelemetry = (
   });
   return {
     ...collectionPlan(
-      { scraper, requests, workloads: [sender, agent(scraper, core)], openPort: otlpPort },
+      { scraper, requests, chains: [[sender, agent(scraper, core)]], openPort: otlpPort },
       core,
     ),
     summary: [`metrics, logs, events and traces go to ${endpoint}`],

@@ -22,6 +22,8 @@ interface FeaturesArgs {
   readonly keys: FeatureContext["keys"];
   /** The folder that contains `features`. If it has none, as in a project that installs the package, hybrid's own. */
   readonly directory?: string;
+  /** The features wait for it, unless their plan has `precedesServices` or `isIndependentOfVault`. */
+  readonly vault?: pulumi.Resource;
   /** Components by their namespace. A feature with objects there is created after them. */
   readonly namespaceOwners?: Readonly<Record<string, pulumi.Resource | undefined>>;
 }
@@ -52,11 +54,11 @@ function withPlanOfRun(feature: PlannedFeature): PlannedFeature {
   return { ...feature, plan: { ...plan, ...plan.beforeEnforcement } };
 }
 
-/** @param needed the components of the features that it follows */
+/** @param needed the components of the features that it needs or follows */
 function createFeature(
   planned: PlannedFeature,
-  needed: readonly FeatureResources[],
-  { settings, secrets, seed: root, keys, directory, namespaceOwners = {} }: FeaturesArgs,
+  needed: Created,
+  { settings, secrets, seed: root, keys, directory, vault, namespaceOwners = {} }: FeaturesArgs,
   opts: FeaturesOptions,
 ): FeatureResources {
   const feature = withPlanOfRun(planned);
@@ -64,20 +66,20 @@ function createFeature(
   const sources = directory && existsSync(path.join(directory, "features")) ? directory : undefined;
   const component = featureFile(key, "component", sources) as FeatureComponent | undefined;
   const seed = root.apply((text) => createHmac("sha256", text).update(key).digest("hex"));
-  const offered = needed.flatMap(({ sharedSecrets }) => sharedSecrets);
+  const offered = [...needed.values()].flatMap(({ sharedSecrets }) => sharedSecrets);
   const owners = new Set(
     plan.objects?.flatMap(({ metadata }) => namespaceOwners[metadata.namespace ?? ""] ?? []),
+  );
+  const waitsForVault = vault !== undefined && !plan.precedesServices && !plan.isIndependentOfVault;
+  const ofNeeded = [...needed].flatMap(([neededKey, { releases, neededBy }]) =>
+    plan.follows?.includes(neededKey) ? releases : neededBy(...(plan.namespaces ?? [])),
   );
   return new FeatureResources(
     `${settings.cluster.name}-${key}`,
     { feature, component, settings, secrets: secrets.features, seed, keys, offered },
     {
       ...opts,
-      dependsOn: [
-        ...opts.dependsOn,
-        ...needed.flatMap((neededFeature) => neededFeature.neededBy()),
-        ...owners,
-      ],
+      dependsOn: [...opts.dependsOn, ...(waitsForVault ? [vault] : []), ...ofNeeded, ...owners],
     },
   );
 }
@@ -87,7 +89,7 @@ export const createFirstFeatures = (args: FeaturesArgs, opts: FeaturesOptions): 
   new Map(
     (args.settings.features ?? [])
       .filter(({ plan }) => plan.precedesServices)
-      .map((feature) => [feature.key, createFeature(feature, [], args, opts)]),
+      .map((feature) => [feature.key, createFeature(feature, new Map(), args, opts)]),
   );
 
 export const prerequisitesOf = (features: Created): readonly pulumi.Resource[] =>
@@ -107,7 +109,7 @@ export function createFeatures(
   const created = new Map<string, FeatureResources>();
   for (const feature of args.settings.features ?? []) {
     const { key, needs = [] } = feature;
-    const needed = needs.flatMap((neededKey) => created.get(neededKey) ?? []);
+    const needed = new Map([...created].filter(([createdKey]) => needs.includes(createdKey)));
     created.set(key, first.get(key) ?? createFeature(feature, needed, args, afterFirst));
   }
   const outputs = [...created]

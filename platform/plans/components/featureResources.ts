@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ChartValues } from "../../../catalog/values";
 import { mergeValues } from "../../../base/values";
 import { featureType, keptText } from "../../../config/deployed/state/features";
-import type { PlannedFeature, PlannedSecret } from "../../../config/model/plans/plan";
+import type { Branch, PlannedFeature, PlannedSecret } from "../../../config/model/plans/plan";
 import type { PlannedObject } from "../../../base/kubernetes/object";
 import { namespacesOf, qualifiedName } from "../../../config/model/plans/planObjects";
 import { type Json, valueAt } from "../../../base/json";
@@ -49,6 +49,14 @@ const aliasIn = (key: string, cluster: string, release: string): pulumi.Alias =>
   parent: pulumi.createUrn(`${cluster}-${key}`, featureType(key)),
 });
 
+const branchOf = (
+  { kind, metadata }: PlannedObject,
+  branches: readonly Branch[] = [],
+): Branch | undefined =>
+  branches.find(({ objects }) =>
+    objects.some((object) => object.kind === kind && object.name === metadata.name),
+  );
+
 function annotated(object: PlannedObject, annotations: pulumi.Inputs | undefined): PlannedObject {
   if (annotations === undefined) return object;
   const merged = (spec: ChartValues): PlannedObject =>
@@ -66,10 +74,12 @@ export class FeatureResources extends pulumi.ComponentResource {
   /** The value of the feature's stack output. */
   public readonly outputs: pulumi.Inputs;
   public readonly sharedSecrets: readonly SharedSecret[];
-  /** What an application that uses the feature waits for. Without a name: what all of them do. */
-  public readonly neededBy: (app?: string) => readonly pulumi.Resource[];
+  /** What a user of the feature with these namespaces waits for. Without one: what all users wait for. */
+  public readonly neededBy: (...namespaces: readonly string[]) => readonly pulumi.Resource[];
   /** What depends on these is created after the `prerequisites` of the plan. */
   public readonly prerequisites: readonly pulumi.Resource[];
+  /** What depends on these is created after the `releases` of the plan. */
+  public readonly releases: readonly pulumi.Resource[];
 
   public constructor(
     name: string,
@@ -87,18 +97,20 @@ export class FeatureResources extends pulumi.ComponentResource {
     const append = (...created: readonly pulumi.Resource[]): void => {
       if (created.length > 0) dependsOn = [...created];
     };
-    const ofApps = new Map<string | undefined, pulumi.Resource[]>();
+    const branchEnds = new Map<Branch, pulumi.Resource[]>();
     const createInOrder = (objects: readonly PlannedObject[] = []): void => {
       for (const object of objects) {
-        const app = plan.onlyFor?.find(
-          ({ kind, name: own }) => kind === object.kind && own === object.metadata.name,
-        )?.app;
-        const options = { parent: this, dependsOn: ofApps.get(app) ?? dependsOn };
-        const resource = new PlannedResource(name, object, options);
-        if (app === undefined) append(resource);
-        else ofApps.set(app, [resource]);
+        const branch = branchOf(object, plan.branches);
+        const previous = (branch && branchEnds.get(branch)) ?? dependsOn;
+        const resource = new PlannedResource(name, object, { parent: this, dependsOn: previous });
+        if (branch === undefined) append(resource);
+        else branchEnds.set(branch, [resource]);
       }
     };
+    const endsFor = (namespaces: readonly string[]): pulumi.Resource[] =>
+      [...branchEnds].flatMap(([{ onlyFor }, end]) =>
+        onlyFor === undefined || namespaces.includes(onlyFor) ? end : [],
+      );
 
     createInOrder(namespacesOf(plan));
     const context: FeatureContext = {
@@ -140,13 +152,16 @@ export class FeatureResources extends pulumi.ComponentResource {
       const overrides = settings.helmValues[chart.name];
       append(release, ...awaitRollouts(name, { release, chart, values, overrides }, child()));
     }
+    this.releases = dependsOn;
     createInOrder(
       plan.objects?.map((object) => annotated(object, podAnnotations?.[object.metadata.name])),
     );
+    append(...dependsOn, ...endsFor([]));
     createInOrder(plan.routes?.map((route) => routeObject(route, settings)));
 
-    this.neededBy = (app) =>
-      ofApps.size === 0 ? [this] : [...dependsOn, ...(ofApps.get(app) ?? [])];
+    const hasSingleUsers = plan.branches?.some(({ onlyFor }) => onlyFor !== undefined) === true;
+    this.neededBy = (...namespaces) =>
+      hasSingleUsers ? [...dependsOn, ...endsFor(namespaces)] : [this];
     this.sharedSecrets = sharedSecrets;
     this.outputs = { ...plan.outputs, ...outputs };
     this.registerOutputs({

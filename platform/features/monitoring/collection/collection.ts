@@ -1,6 +1,7 @@
 import { isStopped } from "../../../apps/model/stopped";
 import { completeAppsOf } from "../../../apps/checks/appEntries";
 import type { Plan } from "../../../../config/model/plans/plan";
+import { namesOf } from "../../../../config/model/plans/planObjects";
 import { editFix, settingFix } from "../../../../config/problems/fix";
 import { clusterwidePolicy } from "../../../../base/kubernetes/ciliumPolicy";
 import { kubernetesObject, type PlannedObject } from "../../../../base/kubernetes/object";
@@ -124,8 +125,8 @@ const controlPlanePatch = {
 interface Collection {
   readonly scraper: Scraper;
   readonly requests: readonly MonitoringRequest[];
-  /** Besides the exporters. */
-  readonly workloads: readonly Workload[];
+  /** The workloads besides the exporters. Those of one chain are deployed in their order, and no chain waits for another. */
+  readonly chains: readonly (readonly Workload[])[];
   /** The port that clients outside the namespace reach. */
   readonly openPort?: number;
 }
@@ -133,7 +134,10 @@ interface Collection {
 export function collectionPlan(collection: Collection, core: CoreSettings): Plan {
   const { scraper, requests, openPort } = collection;
   const { namespace } = scraper;
-  const workloads = [...exportersOf(scraper, core), ...collection.workloads];
+  const chains = [exportersOf(scraper, core), ...collection.chains];
+  const objectsByChain = chains.map((chain) =>
+    chain.flatMap((workload) => objectsOf(workload, core)),
+  );
   return {
     namespaces: [namespace],
     namespaceLabels: { [namespace]: { "pod-security.kubernetes.io/enforce": "privileged" } },
@@ -141,8 +145,9 @@ export function collectionPlan(collection: Collection, core: CoreSettings): Plan
       namespacePolicy(namespace, openPort),
       scrapePolicy(scraper, targetsOf(scraper, core, requests)),
     ],
-    objects: workloads.flatMap((workload) => objectsOf(workload, core)),
-    pods: workloads.map((workload) => plannedPodsOf(workload, core)),
+    objects: objectsByChain.flat(),
+    branches: objectsByChain.map((objects) => ({ objects: namesOf(objects) })),
+    pods: chains.flat().map((workload) => plannedPodsOf(workload, core)),
     metricsPorts: [etcdMetricsPort, scraper.nodePort],
     ciliumValues: { prometheus: { enabled: true } },
     talosPatches: { controlplane: [controlPlanePatch] },
