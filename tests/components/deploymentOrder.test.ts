@@ -1,7 +1,13 @@
+import { readFileSync } from "node:fs";
+import path from "node:path";
 import { valueAt } from "../../base/json";
+import { root } from "../../base/root";
 import { unsealKeyAnnotation } from "../../config/deployed/changes/unsealKey";
+import { hybridStack } from "../../program";
+import { completeText } from "../support/examples";
 import { everything, type ProgramGraph, recordGraph } from "../support/programGraph";
 import type { Request } from "../support/recordProgram";
+import { type Rendered, renderStack } from "../support/renderStack";
 
 let graph: ProgramGraph;
 beforeAll(async () => {
@@ -100,4 +106,94 @@ describe("the first installation", () => {
 
 it("records the unseal key with the rollout of Vault", () => {
   expect(annotation(graph.one("ConfigMap", "hybrid-vault-rollout"), unsealKeyAnnotation)).toBe("1");
+});
+
+/** The kinds for which a provider waits without an annotation. */
+const awaitedKinds =
+  /:(Release|Job|Deployment|StatefulSet|DaemonSet|Server|VmLegacy|File|ConfigurationApply|Bootstrap|Kubeconfig)$/;
+
+/** Whether its creation waits for a machine, a Helm release, a workload or a condition. */
+function isAwaited({ type, inputs }: Rendered): boolean {
+  const annotated = (key: string): unknown => valueAt(inputs, "metadata", "annotations", key);
+  if (annotated("pulumi.com/skipAwait") === "true" || inputs["skipAwait"] === true) return false;
+  return annotated("pulumi.com/waitFor") !== undefined || awaitedKinds.test(type);
+}
+
+const idOf = ({ type, name }: Rendered): string => `${type}::${name}`;
+
+const longestOf = (chains: readonly (readonly string[])[]): readonly string[] =>
+  chains.reduce((longest, chain) => (chain.length > longest.length ? chain : longest), []);
+
+/** The most awaited resources that a first deployment creates one after the other. */
+function longestChainOfWaits(resources: readonly Rendered[]): readonly string[] {
+  const chains = new Map<string, readonly string[]>();
+  for (const resource of resources) {
+    const earlier = longestOf(resource.dependsOn.map((id) => chains.get(id) ?? []));
+    chains.set(idOf(resource), isAwaited(resource) ? [...earlier, resource.name] : earlier);
+  }
+  return longestOf([...chains.values()]);
+}
+
+describe("the waits of a first deployment", () => {
+  let complete: readonly Rendered[];
+  beforeAll(async () => {
+    complete = await renderStack(completeText("hybrid"), hybridStack);
+  });
+
+  it("are 17 in a row for prod", async () => {
+    const prod = readFileSync(path.join(root, "Pulumi.prod.yaml"), "utf8");
+    expect(longestChainOfWaits(await renderStack(prod, hybridStack))).toHaveLength(17);
+  });
+
+  it("are 24 in a row for the complete example", () => {
+    expect(longestChainOfWaits(complete)).toHaveLength(24);
+  });
+
+  /** @param shortId the kind, and the name without that of the cluster */
+  function resourceOf(shortId: string): Rendered {
+    const suffix = `:${shortId.replace(" ", "::hybrid-")}`;
+    const found = complete.find((resource) => idOf(resource).endsWith(suffix));
+    if (found === undefined) throw new RangeError(`expected the resource ${shortId}`);
+    return found;
+  }
+
+  function follows(later: string, earlier: string): boolean {
+    const byId = new Map(complete.map((resource) => [idOf(resource), resource]));
+    const ids = new Set(resourceOf(later).dependsOn);
+    for (const id of ids) for (const next of byId.get(id)?.dependsOn ?? []) ids.add(next);
+    return ids.has(idOf(resourceOf(earlier)));
+  }
+
+  const monitoring = (name: string): string => `Deployment monitoring-monitoring/${name}`;
+  const prometheus = "Prometheus monitoring-monitoring/hybrid";
+
+  it.each([
+    ["Release dns-mariadb-operator", "Release certificates"],
+    ["MariaDB dns-galera", "Release storage-local-path"],
+    ["Release postgres-cloudnative-pg", "Release certificates"],
+    ["Cluster postgres-databases/harbor-db", "Cluster postgres-databases/postgres"],
+    ["Release harbor-harbor", "Database postgres-databases/harbor"],
+    ["Deployment app-gitea-server", "Database postgres-databases/gitea"],
+    ["Release login-authentik", "Database postgres-databases/login-system"],
+    ["Release login-authentik", "Release vault-reloader"],
+    ["Release gitops-flux", "ClusterSecretStore vault-vault"],
+    ["Release gitops-flux", "Release monitoring-prometheus-operator-crds"],
+    [prometheus, monitoring("operator")],
+    [monitoring("watcher"), prometheus],
+    [monitoring("collector"), monitoring("loki")],
+    ["HTTPRoute monitoring-monitoring/grafana", monitoring("grafana")],
+  ])("include that of %s for %s", (later, earlier) => {
+    expect(follows(later, earlier)).toBe(true);
+  });
+
+  it.each([
+    ["Release dns-mariadb-operator", "Release storage-proxmox"],
+    ["Cluster postgres-databases/postgres", "Job vault-initialization"],
+    ["Release login-authentik", "Cluster postgres-databases/harbor-db"],
+    ["Deployment app-gitea-server", "Cluster postgres-databases/harbor-db"],
+    [monitoring("grafana"), monitoring("loki")],
+    ["Release gitops-flux", monitoring("grafana")],
+  ])("exclude that of %s for %s", (later, earlier) => {
+    expect(follows(later, earlier)).toBe(false);
+  });
 });
