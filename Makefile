@@ -117,8 +117,14 @@ soak: setup ## run all drills and tests with more repetitions, for hours: ROUNDS
 	@SOAK=1 jest tests/engine/fixes.test.ts
 	@node start.js tests/drills/harness/main.ts interrupted-soak
 
+# What the benchmark `preview` compares with.
+PEERS := .tools/peers/bin/tofu
+$(PEERS):
+	@$(STEP) peers "installing OpenTofu and conftest with micromamba" "$(AGAIN)" \
+		tools/scripts/condaForge.sh "$(CURDIR)/.tools/peers" "$(CURDIR)/.tools/peers" opentofu conftest
+
 .PHONY: bench
-bench: build $(PULUMI) $(if $(call is_one_of,lab readme,$(or $(value NAME),readme)),$(LAB_TOOLS)) $(if $(call is_one_of,waiting,$(or $(value NAME),waiting)),$(call tools,cluster kubectl helm talosctl gofakes3 restic)) $(if $(call is_one_of,restore,$(or $(value NAME),restore)),$(call tools,control-plane gofakes3 restic)) ## measure, and write docs/development/benchmarks.md; NAME=<name> only prints one benchmark; ROUNDS=<number>
+bench: build $(PULUMI) $(if $(call is_one_of,preview,$(or $(value NAME),preview)),$(PEERS)) $(if $(call is_one_of,lab readme,$(or $(value NAME),readme)),$(LAB_TOOLS)) $(if $(call is_one_of,waiting,$(or $(value NAME),waiting)),$(call tools,cluster kubectl helm talosctl gofakes3 restic)) $(if $(call is_one_of,restore,$(or $(value NAME),restore)),$(call tools,control-plane gofakes3 restic)) ## measure, and write docs/development/benchmarks.md; NAME=<name> only prints one benchmark; ROUNDS=<number>
 	@ROUNDS=$(call argument,ROUNDS,3) node start.js tests/drills/bench/main.ts $(call optional,NAME)
 
 .PHONY: schema

@@ -5,13 +5,15 @@ import { command } from "../../../cli/base/command/runMain";
 import { root } from "../../../base/root";
 import { LabError } from "../../../lab/lab";
 import { exclusively } from "../../../lab/supervisor/supervisorSocket";
-import { type Bench, rounds } from "../harness/bench";
+import { type Bench, durationText, rounds } from "../harness/bench";
 import { currentCommit } from "../harness/runner/record";
+import { commands } from "./commandTimes";
 import { firstRuns } from "./firstRuns";
 import { idleLab } from "./idleLab";
 import { type Conditions, pageOf, type Result, tableOf } from "./page";
 import { policyPack } from "./policyPack";
-import { growth, plain, release } from "./ratios";
+import { preview } from "./previewTimes";
+import { growth } from "./growth";
 import { readme } from "./readmeTimes";
 import { restore } from "./restoreTimes";
 import { status } from "./statusTimes";
@@ -20,18 +22,9 @@ import { waiting } from "./waitingTimes";
 
 /* `make bench`: writes docs/development/benchmarks.md. With a name as its argument, it only prints the figures of that benchmark. */
 
-const onPage: readonly Bench[] = [
-  readme,
-  waiting,
-  restore,
-  release,
-  plain,
-  policyPack,
-  growth,
-  status,
-];
+const onPage: readonly Bench[] = [readme, waiting, restore, preview, commands, status];
 
-const onlyByName: readonly Bench[] = [idleLab, tests, ...firstRuns];
+const onlyByName: readonly Bench[] = [policyPack, growth, idleLab, tests, ...firstRuns];
 
 const benchDirectory = path.join(root, ".lab", "bench");
 
@@ -42,8 +35,10 @@ async function measure({ name, method, run }: Bench, interruption: AbortSignal):
   mkdirSync(directory, { recursive: true });
   try {
     const say = (line: string): void => void process.stderr.write(`${name}: ${line}\n`);
+    const start = performance.now();
     const result = { name, method, figures: await run(directory, say, interruption) };
     interruption.throwIfAborted();
+    say(`done in ${durationText((performance.now() - start) / 1_000)}`);
     process.stdout.write(`${tableOf([result])}\n\n`);
     return result;
   } catch (error) {

@@ -59,8 +59,8 @@ ${methodsOf(results)}
 ## Measure again
 
 \`\`\`sh
-make bench                     # measures the table again, and writes this page
-make bench NAME=plain ROUNDS=5 # prints the figures of one benchmark, and leaves this page as it is
+make bench                       # measures the table again, and writes this page
+make bench NAME=preview ROUNDS=5 # prints the figures of one benchmark, and leaves this page as it is
 \`\`\`
 
 Commit your changes first, and keep the machine idle. Stop a running lab, because the benchmark \`readme\` starts a lab on the same addresses.

@@ -2,17 +2,7 @@ import path from "node:path";
 import { root } from "../../../base/root";
 import { readStackFile } from "../../../platform/stackFile/stackFile";
 import { type Bench, inRounds, ratioOf } from "../harness/bench";
-import { javaScriptRuntime, packOf, previewOf, writeProject } from "./previewCost";
-
-const oneRulePack = (directory: string): string =>
-  writeProject(path.join(directory, "one-rule"), {
-    "PulumiPolicy.yaml": `version: 0.0.1\n${javaScriptRuntime}`,
-    "package.json": '{ "name": "one-rule", "version": "0.0.1" }',
-    "index.js": `const { PolicyPack } = require("${root}/node_modules/@pulumi/policy");
-new PolicyPack("one-rule", {
-  policies: [{ name: "nothing", description: "Nothing.", validateResource: () => {} }],
-});`,
-  });
+import { emptyPack, packOf, previewOf } from "./previewCost";
 
 /** The processor time that the policy pack adds to a preview. */
 export const policyPack: Bench = {
@@ -22,7 +12,7 @@ export const policyPack: Bench = {
   run: async (directory, say) => {
     say("previews of the production example …");
     const preview = await previewOf(path.join(directory, "stack"), readStackFile(root, "prod"));
-    const options = [packOf(root), ["--policy-pack", oneRulePack(directory)], []];
+    const options = [packOf(root), emptyPack(directory), []];
     // Fills the caches.
     await preview(packOf(root));
     const [ours = [], oneRule = [], none = []] = await inRounds(

@@ -101,3 +101,16 @@ export const packOf = (checkout: string): readonly string[] => [
   "--policy-pack",
   path.join(checkout, "policies"),
 ];
+
+/** The options for a pack with one rule that checks nothing. */
+export const emptyPack = (directory: string): readonly string[] => [
+  "--policy-pack",
+  writeProject(path.join(directory, "one-rule"), {
+    "PulumiPolicy.yaml": `version: 0.0.1\n${javaScriptRuntime}`,
+    "package.json": '{ "name": "one-rule", "version": "0.0.1" }',
+    "index.js": `const { PolicyPack } = require("${root}/node_modules/@pulumi/policy");
+new PolicyPack("one-rule", {
+  policies: [{ name: "nothing", description: "Nothing.", validateResource: () => {} }],
+});`,
+  }),
+];

@@ -11,7 +11,7 @@ import { hybridOf } from "../harness/hybrid";
 import { renderApps } from "../grounds/program";
 import { writeProject } from "./previewCost";
 import { timed } from "./processorTime";
-import { applications, grown } from "./ratios";
+import { applications, grown } from "./growth";
 
 /** A project whose kubeconfig leads to a stand-in with the rendered Deployments and their pods. */
 async function projectWith(directory: string, count: number) {
