@@ -38,8 +38,10 @@ export function hiddenAddressesOf(draft: AppDraft, program: Service): Record<str
   const { pod } = draft;
   const programs = servicesOfPod(pod);
   const all = draft.pods.flatMap(membersOf);
-  const names = (caller: Service, service: Service, find = addressesIn): boolean =>
-    find(caller, all).some((address) => address.service === service);
+  const namedBy = (callers: readonly Service[], find: typeof addressesIn): ReadonlySet<Service> =>
+    new Set(callers.flatMap((caller) => find(caller, all)).map(({ service }) => service));
+  const namedInFiles = namedBy([program], addressesInFiles);
+  const namedInPod = namedBy(programs, allAddressesOf);
   const isNeeded = (service: Service): boolean => {
     // A worker waits for the main container of the same image, without a connection.
     const waiting = programs.filter(
@@ -62,17 +64,19 @@ export function hiddenAddressesOf(draft: AppDraft, program: Service): Record<str
             ports.length > 0 ? ports : (draft.images.get(service.image)?.tcpPorts ?? []),
           );
     const variable = `${variableNameOf(service.name)}_ADDRESS`;
-    if (names(program, service, addressesInFiles)) {
+    if (namedInFiles.has(service)) {
       const key = service === pod.database ? ", and move the file to 'templates'" : "";
       const question = `a configuration file names ${service.name}. Write ${address} there${key}. Then remove this variable`;
       return [[variable, marked(question)]];
     }
-    const isNamed = programs.some((client) => names(client, service, allAddressesOf));
+    const isNamed = namedInPod.has(service);
     return isNeeded(service) && !isNamed ? [[variable, asVariable(service.name, address)]] : [];
   });
   const { database } = pod;
   return {
     ...Object.fromEntries(marks),
-    ...(database && names(program, database) && hiddenLogin(draft, program, database)),
+    ...(database &&
+      namedBy([program], addressesIn).has(database) &&
+      hiddenLogin(draft, program, database)),
   };
 }

@@ -1,3 +1,4 @@
+import { oncePerObject } from "../../../base/oncePerObject";
 import { marked } from "../../../platform/apps/checks/markedValues";
 import { cachePort } from "../../../platform/apps/model/containers";
 import { allAddressesOf } from "./addresses";
@@ -95,13 +96,16 @@ export function portsOf(draft: AppDraft): readonly (Entries | string)[] {
   }));
 }
 
+/** The addresses at which the other services name each service. */
+const addressesByService = oncePerObject((pods: readonly Pod[]) => {
+  const all = pods.flatMap(membersOf);
+  const addresses = pods.flatMap(servicesOfPod).flatMap((caller) => allAddressesOf(caller, all));
+  return Map.groupBy(addresses, ({ service }) => service);
+});
+
 /** The TCP ports on which a service listens, by the compose file and by its callers. */
 export function listenersOf(service: Service, pods: readonly Pod[]): readonly number[] {
-  const all = pods.flatMap(membersOf);
-  const called = pods
-    .flatMap(servicesOfPod)
-    .flatMap((caller) => allAddressesOf(caller, all))
-    .flatMap((address) => (address.service === service ? (address.port ?? []) : []));
+  const called = (addressesByService(pods).get(service) ?? []).flatMap(({ port }) => port ?? []);
   const own = service.ports.filter(({ protocol }) => protocol === "tcp").map(({ port }) => port);
   return [...new Set([...own, ...called, ...[usualPortOf(service) ?? []].flat()])];
 }
