@@ -219,6 +219,12 @@ function findingOf(event: Json): PolicyFinding {
   return { ...finding, foreign: { pack, resource } };
 }
 
+const { compare } = new Intl.Collator("en", { numeric: true });
+
+/** The order of the engine's events depends on timing, and that of a report must not. */
+const sortedBy = <Item>(items: readonly Item[], textOf: (item: Item) => string): readonly Item[] =>
+  items.toSorted((first, second) => compare(textOf(first), textOf(second)));
+
 /**
  * @param log event log of the engine: one JSON object a line
  * @param facts those of the same run
@@ -229,8 +235,9 @@ export function readEvents(log: string, facts: readonly RunFact[] = []): Preview
     .filter(Boolean)
     .map((line) => JSON.parse(line) as Json);
   const eventsAt = (...path: readonly string[]) => events.map((event) => objectAt(event, ...path));
-  const steps = eventsAt("resourcePreEvent", "metadata").filter(
-    (step) => textAt(step, "op") !== "",
+  const steps = sortedBy(
+    eventsAt("resourcePreEvent", "metadata").filter((step) => textAt(step, "op") !== ""),
+    (step) => textAt(step, "urn"),
   );
   const siteOf = new Map(
     steps
@@ -289,7 +296,8 @@ export function readEvents(log: string, facts: readonly RunFact[] = []): Preview
     ...new Set(
       eventsAt("diagnosticEvent")
         .filter((event) => textAt(event, "severity") === severity)
-        .map((event) => textAt(event, "message").trim()),
+        .map((event) => textAt(event, "message").trim())
+        .toSorted(compare),
     ),
   ];
   const errors = diagnostics("error").filter((message) => message !== "preview failed");
@@ -305,9 +313,13 @@ export function readEvents(log: string, facts: readonly RunFact[] = []): Preview
         after: { inputs: objectAt(step, "new", "inputs") },
       })),
     ),
-    findings: eventsAt("policyEvent")
-      .filter((event) => textAt(event, "policyName") !== "")
-      .map(findingOf),
+    findings: sortedBy(
+      eventsAt("policyEvent")
+        .filter((event) => textAt(event, "policyName") !== "")
+        .map(findingOf),
+      ({ policy, message, foreign }) =>
+        [foreign?.pack, policy, message, foreign?.resource].join(" "),
+    ),
     errors,
     isRefusedByGuard: facts.some(({ isRefusedByGuard }) => isRefusedByGuard),
     overrides: facts.flatMap(({ override }) => override ?? []).toSorted(),

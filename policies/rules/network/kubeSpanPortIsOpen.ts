@@ -58,7 +58,10 @@ export const kubeSpanPortIsOpen = programRule(
       ),
       (server) => {
         const { managed } = attachedFirewalls(server, "firewallIds");
-        const names = managed.map(({ name }) => `'${name}'`).join(", ");
+        const names = managed
+          .map(({ name }) => `'${name}'`)
+          .toSorted()
+          .join(", ");
         if (managed.some((firewall) => letsIn(firewall, span))) return;
         report({
           subject: `server '${server.name}'`,

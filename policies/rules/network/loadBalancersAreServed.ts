@@ -23,7 +23,7 @@ function checkTargetPorts(program: Program, report: Report): void {
     for (const { port, nodes } of closedTargetPorts(service, program)) {
       report({
         subject: `load balancer service '${service.name}' port ${port}/tcp`,
-        actual: `is closed in the firewall of ${nodes.join(", ")}`,
+        actual: `is closed in the firewall of ${nodes.toSorted().join(", ")}`,
         expected: "an open port",
         fix: `remove the load balancer, and publish the service with \`publicRoute\`. Or list ${port}/tcp beside 80/tcp and 443/tcp in \`hybrid:network.publishedPorts\`, which opens it to everyone.`,
         offersExemption: true,

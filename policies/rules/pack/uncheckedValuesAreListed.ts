@@ -30,14 +30,14 @@ function namesOf(rules: readonly string[]): string {
     : `${rules.slice(0, mostNames).join(", ")} and ${rest} other rules`;
 }
 
-/** A line for each value, with the rules that need it. */
+/** A line for each value, with the rules that need it. They are sorted: the order of the engine varies. */
 function linesOf(values: readonly UncheckedValue[]): readonly string[] {
   const rules = new Map<string, Set<string>>();
   for (const value of values) {
     const shown = valueOf(value);
     rules.set(shown, (rules.get(shown) ?? new Set()).add(value.rule));
   }
-  return [...rules].map(([shown, waiting]) => `  ${shown}: ${namesOf([...waiting])}`);
+  return [...rules].map(([shown, waiting]) => `  ${shown}: ${namesOf([...waiting])}`).toSorted();
 }
 
 /** Properties that the program derives from the address of a node. */
@@ -73,7 +73,10 @@ export const uncheckedValuesAreListed: ResourceValidationPolicy & StackValidatio
     assumedValues.beginAt(resource);
   },
   validateStack: ({ resources }, report) => {
-    const assumed = assumedValues.take().map((line) => `  ${line}`);
+    const assumed = assumedValues
+      .take()
+      .map((line) => `  ${line}`)
+      .toSorted();
     if (assumed.length > 0) {
       const headline =
         "assumed: an unknown name is that of the resource on which it depends. The update checks the real name.";
@@ -86,10 +89,12 @@ export const uncheckedValuesAreListed: ResourceValidationPolicy & StackValidatio
     report(
       [
         `unchecked: ${count === 1 ? "1 value" : `${count} values`} not known in this preview.`,
-        ...[...whens].flatMap((when) => [
-          `Checked ${when}:`,
-          ...linesOf(all.filter((value) => momentOf(value) === when)),
-        ]),
+        ...[...whens]
+          .toSorted()
+          .flatMap((when) => [
+            `Checked ${when}:`,
+            ...linesOf(all.filter((value) => momentOf(value) === when)),
+          ]),
       ].join("\n"),
     );
   },

@@ -43,7 +43,7 @@ function uncoveredClaims(room: MissingAllowance): Finding {
   const volumes = `${count} ${count === 1 ? "volume" : "volumes"}`;
   return {
     subject: `namespace '${namespace}'`,
-    actual: `claims ${volumes} of ${storageClass} with ${Math.ceil(gib)} GiB, for ${subjects.join(", ")}`,
+    actual: `claims ${volumes} of ${storageClass} with ${Math.ceil(gib)} GiB, for ${subjects.toSorted().join(", ")}`,
     expected: "an allowance that covers them",
     ...stating(room, "; or use another storage class"),
   };

@@ -49,6 +49,17 @@ const appSteps = (
   ];
 };
 
+it("does not depend on the order of the engine's events", () => {
+  const warning = (message: string) => ({ diagnosticEvent: { severity: "warning", message } });
+  const events = ["blog", "wiki"].flatMap((app) => [
+    ...appSteps(app, ["update", "Deployment", {}, {}]),
+    finding(`about-${app}`, "advisory", `A rule.\n${app}: is old`),
+    finding("ports", "mandatory", `A port.\n${app}: is open`),
+    warning(`${app}: has no backup`),
+  ]);
+  expect(reportOf(...events.toReversed())).toBe(reportOf(...events));
+});
+
 it("says what the owner has changed, what becomes public and what restarts, and hides no deletion", () => {
   const stopped = { metadata: { annotations: { "hybrid.cluster/stopped": "true" } } };
   const claim = (storage: string) => ({
@@ -214,11 +225,11 @@ describe("the report of a preview", () => {
       "Rejected by the policy pack",
       "  ports: A port.",
       "    port 1: is open",
+      "  ports (pack other): A port.",
+      "    the stack: none",
       "  ports (pack own): A port.",
       "    hcloud:index/server:Server cp::0: is open",
       `      ${offer.trim()}`,
-      "  ports (pack other): A port.",
-      "    the stack: none",
     ]);
   });
 
@@ -346,5 +357,5 @@ it("counts the allowance of an application as its change, and any other as one o
     step("create", types, namespace, { new: { inputs: { metadata: { namespace } } } }),
   );
   const { changes } = eventsOf([...appSteps("wiki"), ...quotas]);
-  expect(changes.map(({ subject }) => subject.name)).toEqual(["wiki", "Storage"]);
+  expect(changes.map(({ subject }) => subject.name)).toEqual(["Storage", "wiki"]);
 });
