@@ -8,7 +8,7 @@ import { type DecryptedConfig, decryptedConfigSync } from "../../base/pulumi/cli
 import { PulumiError } from "../../base/pulumi/error";
 import { isEncrypted } from "../../config/names/coreSecrets";
 import { fullKey, leafPaths, parseSection } from "../../config/file/configKeys";
-import { parseStackFile } from "./stackText";
+import { sharedStackFile } from "./stackText";
 import type { ParsedStackFile } from "./parsedStackFile";
 import { valueAtPath } from "../../base/values";
 import type { Path } from "../../config/file/yamlText";
@@ -100,7 +100,7 @@ export function decryptSettings(
   text: string,
   features?: Features,
 ): string {
-  const file = parseStackFile(text, features);
+  const file = sharedStackFile(text, features);
   const paths = encryptedPaths(file);
   const config = paths.every(isPassedOn) ? {} : decrypt(root, stack, text);
   hideEncrypted(file, (key) => config[key]?.value);

@@ -3,7 +3,7 @@ import path from "node:path";
 import type { Features } from "../plans/feature";
 import { FixableError, fixOfError, problemOfError } from "../../base/fixableError";
 import { stackNames } from "../../base/pulumi/stackNames";
-import { parseStackFile } from "./stackText";
+import { parseStackFile, sharedStackFile } from "./stackText";
 import type { ParsedStackFile } from "./parsedStackFile";
 import { sizeError } from "../../config/file/yamlLimits";
 import { decodeText } from "../../base/text";
@@ -42,11 +42,8 @@ export function readStackFileAt(file: string, features?: Features): ParsedStackF
   return readWith(file, (text) => parseStackFile(text, features));
 }
 
-let last: ParsedStackFile | undefined;
-
-/** `readStackFileAt` for callers that only read the result. A command reads its stack file many times, and parsing is slow. */
-export const sharedStackFileAt = (file: string): ParsedStackFile =>
-  readWith(file, (text) => (last?.text === text ? last : (last = parseStackFile(text))));
+/** `readStackFileAt` for callers that only read the result. */
+export const sharedStackFileAt = (file: string): ParsedStackFile => readWith(file, sharedStackFile);
 
 /**
  * Reads and parses the file of a stack. Without `features`, all callers share the result.

@@ -10,7 +10,7 @@ import { textFix } from "../../config/problems/fix";
 import type { Problem } from "../../config/problems/problem";
 import { projectDirectory } from "../../base/root";
 import type { Settings } from "../../config/sections/settings";
-import { parseStackFile } from "./stackText";
+import { sharedStackFile } from "./stackText";
 import { validate } from "../settings/validate";
 import { joinFileProblems } from "./renamedKeys";
 
@@ -40,7 +40,7 @@ export function parseSettings(
   readState: ReadState = () => [],
   judging: Judging = {},
 ): Settings {
-  const file = parseStackFile(text, features);
+  const file = sharedStackFile(text, features);
   const { sections, findings, locate } = withFilesBeside(directory, file.sections);
   const deployed =
     features === undefined ? sections : withDeployedDatabases(sections, readState).sections;

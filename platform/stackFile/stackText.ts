@@ -124,3 +124,14 @@ export function parseStackFile(text: string, features?: Features): ParsedStackFi
   ];
   return { ...file, problems };
 }
+
+/** By the features with which it was parsed. */
+const lastParsed = new Map<Features | undefined, ParsedStackFile>();
+
+/** `parseStackFile` for callers that only read the result. A command reads its stack file many times, and parsing is slow. */
+export function sharedStackFile(text: string, features?: Features): ParsedStackFile {
+  const last = lastParsed.get(features);
+  const file = last?.text === text ? last : parseStackFile(text, features);
+  lastParsed.set(features, file);
+  return file;
+}

@@ -59,6 +59,12 @@ class ProgramInputs {
     return this.#resources;
   }
 
+  /** One of `resources`. While resources register, that list would be built again for each. */
+  public at(urn = ""): ResourceValidationArgs | undefined {
+    const resource = this.#resources.get(urn);
+    return resource && named({ ...resource });
+  }
+
   /** The resources of this run so far, in the order in which they registered. */
   public get resources(): readonly ResourceValidationArgs[] {
     this.#list ??= [...this.#resources.values()].map((resource) => named({ ...resource }));

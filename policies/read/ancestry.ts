@@ -66,9 +66,7 @@ type Inputs = Readonly<Record<string, unknown>>;
 
 /** The inputs of a resource's parent, if that is a component of this type. */
 const parentInputs = ({ opts }: Resource, type: string): Inputs | undefined =>
-  typesIn(opts.parent).at(-1) === type
-    ? programInputs.resources.find(({ urn }) => urn === opts.parent)?.props
-    : undefined;
+  typesIn(opts.parent).at(-1) === type ? programInputs.at(opts.parent)?.props : undefined;
 
 /** The inputs of the application that a resource belongs to. They state the privileges of its entry. */
 export const appOf = (resource: Resource): Inputs | undefined =>

@@ -130,7 +130,12 @@ function readNodes(resources: readonly ResourceValidationArgs[]): readonly Progr
       const taints = configuration === undefined ? [] : taintsInPatches(documents, role);
       const kubelet = (key: string): unknown =>
         settingAt(documents, "machine", "kubelet", "extraConfig", key);
-      const size = (resource: string): number => allocatable(resource, node, resources, kubelet);
+      const sizes = new Map<string, number>();
+      const size = (resource: string): number => {
+        const amount = sizes.get(resource) ?? allocatable(resource, node, resources, kubelet);
+        sizes.set(resource, amount);
+        return amount;
+      };
       const declared = { name: hostname, site, labels, taints, allocatable: size };
       return patchesOn(node, hostname).reduce(withNodePatch, declared);
     });

@@ -1,4 +1,5 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
+import { oncePerObject } from "../../base/oncePerObject";
 import type { Chart } from "../../catalog";
 import { claimedGib } from "../../config/model/cost/quantity";
 import {
@@ -60,6 +61,10 @@ export function eachClaim(
   ]);
 }
 
+const claimObjects = oncePerObject((resources: readonly ResourceValidationArgs[]) =>
+  resources.flatMap((resource) => objectsOf(resource, ["PersistentVolumeClaim"])),
+);
+
 /** Claims that the pods of a workload mount by name; without a spec where the program does not create them. */
 export function mountedClaims(
   workload: Workload,
@@ -70,7 +75,7 @@ export function mountedClaims(
     return name === undefined ? [] : [toText(name)];
   });
   if (names.length === 0) return [];
-  const made = resources.flatMap((resource) => objectsOf(resource, ["PersistentVolumeClaim"]));
+  const made = claimObjects(resources);
   // An unknown namespace counts as the same one.
   const namespace = known(workload.namespace)?.value;
   const isInSameNamespace = (claim: KubernetesObject): boolean => {

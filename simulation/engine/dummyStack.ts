@@ -13,10 +13,11 @@ import { StackFileError } from "../../platform/stackFile/stackFile";
 import { clearSecretKeys } from "../../platform/stackFile/stackKeys";
 import { fullKey } from "../../config/file/configKeys";
 import { parseSettings } from "../../platform/stackFile/stackSettings";
-import { parseStackFile } from "../../platform/stackFile/stackText";
+import { parseStackFile, sharedStackFile } from "../../platform/stackFile/stackText";
 import { engineNumber, engineTimestamp } from "../../platform/stackFile/unquotedValues";
 import { coreSections } from "../../config/validate";
 import { validate } from "../../platform/settings/validate";
+import type { Settings } from "../../config/sections/settings";
 import { validParts } from "../../config/sections/values/validParts";
 import { parseYaml } from "../../config/file/yamlText";
 
@@ -78,15 +79,21 @@ function withoutSecrets(value: Yaml): Yaml {
  *
  * @param text the stack file
  * @param encryptionSalt of the stack that uses the new file
+ * @param validated the settings of the text, if the caller has them
  */
-export function dummyStackFile(text: string, encryptionSalt?: string, features?: Features): string {
-  const { config, sections } = parseStackFile(text, features);
-  const valid = validParts(stackSchemaOf(features).core, coreSections(sections));
+export function dummyStackFile(
+  text: string,
+  encryptionSalt?: string,
+  features?: Features,
+  validated?: Settings,
+): string {
+  const { config, sections } = sharedStackFile(text, features);
   const enabled = enabledFeatures(sections, features);
   // A plan can name a bucket, whose keys are secrets of the core.
   const planned =
+    validated ??
     (enabled.length === 0 ? undefined : validate(sections, features, withoutDeployment).settings) ??
-    valid;
+    validParts(stackSchemaOf(features).core, coreSections(sections));
   const ofApps = storedSecretKeys(planned).map((key) => `apps:${key}`);
   const settings = Object.entries(config as YamlMap);
   return stackFileYaml({
@@ -102,7 +109,7 @@ export function dummyStackFile(text: string, encryptionSalt?: string, features?:
 
 /** Keys of secrets that are not encrypted in a stack file. */
 export function secretsInClear(text: string, features?: Features): readonly string[] {
-  const { config, sections } = parseStackFile(text, features);
+  const { config, sections } = sharedStackFile(text, features);
   return clearSecretKeys(config, sections["apps"], features);
 }
 

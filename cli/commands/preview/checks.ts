@@ -4,7 +4,7 @@ import { ConfigError } from "../../../config/problems/configError";
 import type { ReadState } from "../../../base/pulumi/cli";
 import type { Settings } from "../../../config/sections/settings";
 import { encryptedPaths } from "../../../platform/stackFile/encryptedSettings";
-import { parseStackFile } from "../../../platform/stackFile/stackText";
+import { sharedStackFile } from "../../../platform/stackFile/stackText";
 import { parseSettings } from "../../../platform/stackFile/stackSettings";
 import { features } from "../../../platform/features";
 import { validateMachineConfigs } from "../../deploy/render/machineConfigs";
@@ -23,7 +23,7 @@ interface PreviewKind {
  * state can decide a finding. A file without nodes can belong to a program with its settings in code.
  */
 function isCertain({ problems }: ConfigError, text: string, kind: PreviewKind): boolean {
-  const file = parseStackFile(text, features);
+  const file = sharedStackFile(text, features);
   if (kind.setsConfig === true || !("nodes" in file.sections)) return false;
   const isAsInProgram = !kind.isLive && encryptedPaths(file).length === 0;
   return problems.some(

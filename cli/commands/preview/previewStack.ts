@@ -9,8 +9,8 @@ import { type Json, objectAt } from "../../../base/json";
 import { factsVariable, parseFacts } from "../../../config/run/runFacts";
 import { refuseMisreadValues } from "../../../platform/stackFile/rewriteGuard";
 import type { Settings } from "../../../config/sections/settings";
-import { readParsedStack, readStackFile } from "../../../platform/stackFile/stackFile";
-import { parseStackFile } from "../../../platform/stackFile/stackText";
+import { readStackFile } from "../../../platform/stackFile/stackFile";
+import { sharedStackFile } from "../../../platform/stackFile/stackText";
 import { parseSection } from "../../../config/file/configKeys";
 import { features } from "../../../platform/features";
 import { policyKey } from "../../../policies/engine/stackFileLine";
@@ -85,7 +85,7 @@ async function runPreview(
   const engine = pulumi.with({ env, interrupts: "program" });
   if (options.some((option) => outputOptions.includes(option)))
     return (await engine.with({ stdio: ["ignore", "inherit", "inherit"] }).run(command)).code;
-  const file = readParsedStack(root, path.basename(stack), features);
+  const file = sharedStackFile(readStackFile(root, path.basename(stack)), features);
   const { config, problems } = file;
   const policy = parseSection(config[policyKey]) as Json | undefined;
   // Standard output has only the result.
@@ -203,13 +203,13 @@ export async function offlinePreview(
 
   const configFile = path.join(work, `${stack}.config.yaml`);
   const salt = await offlineStackSalt(context, directories);
-  replaceFile(configFile, dummyStackFile(text, salt, features));
+  replaceFile(configFile, dummyStackFile(text, salt, features, settings));
   const code = await runPreview(context, options, settings, {
     args: ["--config-file", configFile],
     env,
     summaryFile,
   });
-  const notes = code === 0 ? [] : notesWithoutState(parseStackFile(text, features).sections);
+  const notes = code === 0 ? [] : notesWithoutState(sharedStackFile(text, features).sections);
   for (const note of notes) terminal.note(`note: ${note}`);
   return code;
 }

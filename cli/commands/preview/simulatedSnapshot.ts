@@ -1,7 +1,7 @@
 import { schematic, snapshotLabels } from "../../../components/talosNode/machineConfig/schematic";
 import { withDefaultTalos } from "../../../config/model/nodes/defaultTalos";
 import { settingsSchema } from "../../../platform/settings/schema";
-import { parseStackFile } from "../../../platform/stackFile/stackText";
+import { sharedStackFile } from "../../../platform/stackFile/stackText";
 import { validParts } from "../../../config/sections/values/validParts";
 import { valueAt } from "../../../base/values";
 import { addSnapshot } from "../../../simulation/hetzner/catalogue";
@@ -13,7 +13,7 @@ import type { Store } from "../../../simulation/store";
  * a version keeps the deployed one, so it also gets its extensions in the versions of the earlier snapshots.
  */
 export function provideSnapshot(world: Store, stackFile: string): void {
-  const { sections } = parseStackFile(stackFile);
+  const { sections } = sharedStackFile(stackFile);
   const { cluster, nodes, sites } = validParts(settingsSchema, withDefaultTalos(sections));
   const { extensions = [], image } = sites?.vps ?? {};
   if (!nodes?.some((node) => node?.site === "vps") || image?.source !== "snapshot" || image.id)

@@ -1,4 +1,4 @@
-import { type DnsSettings, parseZones } from "./parseZones";
+import { type DnsSettings, namedZones } from "./parseZones";
 
 /** The zones at `dns.provider`. */
 export const providerZones = ({ provider }: DnsSettings): readonly string[] =>
@@ -6,6 +6,6 @@ export const providerZones = ({ provider }: DnsSettings): readonly string[] =>
 
 /** The zones in which ExternalDNS creates records and cert-manager solves DNS-01 challenges. */
 export const managedZones = (dns: DnsSettings): readonly string[] => [
-  ...parseZones(dns).zones.map(({ name }) => name),
+  ...namedZones(dns).named.map(({ name }) => name),
   ...providerZones(dns),
 ];

@@ -144,8 +144,8 @@ function parseNameServers({ nameServers = [] }: DnsSettings): NameServerAt[] {
   });
 }
 
-/** Parses all zones with their records. */
-export function parseZones(dns: DnsSettings): ParsedZones {
+/** The zones with a valid name. Their records are not parsed. */
+export function namedZones(dns: DnsSettings): { named: readonly NamedZone[]; problems: Problem[] } {
   const problems: Problem[] = [];
   const named: NamedZone[] = [];
   for (const [index, zone] of (dns.zones ?? []).entries()) {
@@ -168,6 +168,12 @@ export function parseZones(dns: DnsSettings): ParsedZones {
     const { dnssec = false, records = [] } = zone;
     named.push({ path, name: name.value, dnssec, records });
   }
+  return { named, problems };
+}
+
+/** Parses all zones with their records. */
+export function parseZones(dns: DnsSettings): ParsedZones {
+  const { named, problems } = namedZones(dns);
   const nameServers = parseNameServers(dns);
   const zones = named.map((zone): ParsedZone => {
     const parsed = zone.records.map((record, index) =>

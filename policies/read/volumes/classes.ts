@@ -1,4 +1,5 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
+import { oncePerObject } from "../../../base/oncePerObject";
 import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { textOrEmpty, valueAt } from "../../../base/values";
 import { oncePerResource } from "../../engine/oncePerResource";
@@ -74,7 +75,7 @@ function defaultClassOf(oldestFirst: readonly Declared[]): string | undefined {
   return [...defaults].at(-1);
 }
 
-export function storageClassesOf(resources: readonly ResourceValidationArgs[]): StorageClasses {
+function readClasses(resources: readonly ResourceValidationArgs[]): StorageClasses {
   const sources = resources.filter((resource) => knownClasses(resource)?.length !== 0);
   // The owner's classes are created after ours.
   const declared = sources
@@ -97,6 +98,8 @@ export function storageClassesOf(resources: readonly ResourceValidationArgs[]): 
     },
   };
 }
+
+export const storageClassesOf = oncePerObject(readClasses);
 
 /** Undefined for an existing volume, and for a class outside of the program. */
 export const placeOfClaim = (spec: unknown, classes: StorageClasses): Place | undefined =>

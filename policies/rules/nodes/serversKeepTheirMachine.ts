@@ -9,7 +9,7 @@ import { valueAt } from "../../../base/values";
 
 /** Role of the node that a machine belongs to. The node registers before its machine. */
 function nodeRole({ opts, props }: ResourceValidationArgs): unknown {
-  const node = programInputs.resources.find(({ urn }) => urn === opts.parent);
+  const node = programInputs.at(opts.parent);
   return node?.props["role"] ?? valueAt(props["labels"], "hybrid.cluster/role");
 }
 
