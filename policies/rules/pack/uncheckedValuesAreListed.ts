@@ -89,12 +89,10 @@ export const uncheckedValuesAreListed: ResourceValidationPolicy & StackValidatio
     report(
       [
         `unchecked: ${count === 1 ? "1 value" : `${count} values`} not known in this preview.`,
-        ...[...whens]
-          .toSorted()
-          .flatMap((when) => [
-            `Checked ${when}:`,
-            ...linesOf(all.filter((value) => momentOf(value) === when)),
-          ]),
+        ...[...whens].flatMap((when) => [
+          `Checked ${when}:`,
+          ...linesOf(all.filter((value) => momentOf(value) === when)),
+        ]),
       ].join("\n"),
     );
   },
