@@ -1,14 +1,16 @@
 // @lazyImports
 import { providePlatform } from "./components/shared/run/platform";
+import { features } from "./platform/features";
 import { clusterPlatform } from "./platform/stages/clusterPlatform";
 
 /* What `import … from "hybrid"` gives. The policy pack is `hybrid/policies`: docs/pulumi/custom-code.md. */
 
 // The settings and the state of a HybridCluster can have applications. Only then does it load the platform.
-providePlatform(() => clusterPlatform);
+providePlatform(() => clusterPlatform(features));
 
 export { hybridStack } from "./program";
-export type { StackOutputs } from "./platform/stages/outputs";
+export type { StackOutputs } from "./components/hybridCluster/outputs";
+export { createPlatform, type Platform, type PlatformArgs } from "./platform/stages/createPlatform";
 export { App, type AppArgs } from "./platform/apps/components/app";
 export type { HybridClusterInputs } from "./components/hybridCluster/arguments";
 export type { ClusterSecrets } from "./components/hybridCluster/secrets";

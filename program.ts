@@ -4,16 +4,16 @@ import { ProviderDns } from "./components/galeraDns/providerDns";
 import { GpuInference } from "./components/gpuInference";
 import { HybridCluster } from "./components/hybridCluster";
 import { EtcdSnapshots } from "./components/hybridCluster/etcdSnapshots";
+import type { StackOutputs } from "./components/hybridCluster/outputs";
 import { sharedGateway } from "./components/hybridCluster/services/sharedGateway";
 import { Vault } from "./components/vault";
 import { orRefuse } from "./config/problems/refusal";
 import { gatewayApiChart } from "./config/run/gatewayApiChart";
 import { features } from "./platform/features";
 import type { Features } from "./platform/plans/feature";
-import { createApplications } from "./platform/stages/applications";
+import { createPlatform } from "./platform/stages/createPlatform";
 import { loadStack } from "./platform/stages/load";
-import { type StackOutputs, stackOutputs } from "./platform/stages/outputs";
-import { createFoundation, createServices } from "./platform/stages/services";
+import { runOwnCode } from "./platform/stages/ownCode";
 
 /** The whole program: creates everything that the stack file describes, and the resources of `custom/index.ts`. */
 export const hybridStack = (): StackOutputs => createProgram(features);
@@ -22,36 +22,30 @@ export const hybridStack = (): StackOutputs => createProgram(features);
 export const createProgram = (list: Features): StackOutputs => orRefuse(() => compose(list));
 
 function compose(list: Features): StackOutputs {
-  const loaded = loadStack(list);
-  const { settings, upgrade } = loaded;
+  const { settings, upgrade, providers } = loadStack(list);
   const { name } = settings.cluster;
 
   // HybridCluster creates a TalosNode for each entry of `settings.nodes`.
   const cluster = new HybridCluster(
     name,
     { settings, gatewayApiChart: gatewayApiChart(), hasGateway: false, upgrade },
-    { providers: Object.values(loaded.providers) },
+    { providers: Object.values(providers) },
   );
-  const stack = { ...loaded, cluster };
-  const foundation = createFoundation(stack);
-  const dependsOn = foundation.prerequisites;
 
   // The certificates of the Gateway need the DNS.
   const hasZones = settings.dns.zones.length > 0;
-  const dns = hasZones ? new GaleraDns(`${name}-dns`, { cluster, dependsOn }) : undefined;
+  const dns = hasZones ? new GaleraDns(`${name}-dns`, { cluster }) : undefined;
   const providerDns = settings.dns.provider && new ProviderDns(`${name}-dns-provider`, { cluster });
   const nameServers = [dns, providerDns].filter((component) => component !== undefined);
   sharedGateway(`${name}-network`, { cluster, dependsOn: nameServers });
 
   const vault = new Vault(`${name}-vault`, { cluster });
-  const etcdSnapshots = new EtcdSnapshots(`${name}-etcd`, { cluster });
-  const services = createServices(stack, foundation, { dns, vault });
+  new EtcdSnapshots(`${name}-etcd`, { cluster });
 
-  const { loginSecret } = services;
-  const inference = settings.inference.hostname
-    ? new GpuInference(`${name}-inference`, { cluster, vault, loginSecret, dependsOn })
-    : undefined;
+  const { loginSecret, inCluster, createApp } = createPlatform({ cluster, vault, dns });
+  if (settings.inference.hostname)
+    new GpuInference(`${name}-inference`, { cluster, vault, loginSecret });
 
-  const applications = createApplications(stack, foundation, services);
-  return stackOutputs(stack, { dns, etcdSnapshots, services, inference, applications });
+  const custom = runOwnCode({ settings, cluster, providers, inCluster, createApp });
+  return { ...cluster.outputs, custom };
 }

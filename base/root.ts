@@ -25,6 +25,12 @@ export function projectDirectory(): string {
   }
 }
 
+/** The way from the working directory to its project. Pulumi starts a program with `main: src/index.ts` in `src/`. */
+export function wayToProject(): string {
+  const up = path.relative(".", projectDirectory());
+  return /^[./]+$/.test(up) && !existsSync("Pulumi.yaml") ? up : ".";
+}
+
 /** The clone, for tests and drills. In the package, it is the owner's project, where his code expects its files. */
 export const root: string = isPackage ? projectDirectory() : packageDirectory;
 

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { ReadState } from "../base/pulumi/cli";
+import { handOver } from "./run/handOver";
 import { goesOnAfterFindings } from "./run/repairRun";
 import { isSimulated } from "./run/simulatedRun";
 import { exportedResources } from "../base/pulumi/stackState";
@@ -16,7 +17,8 @@ const readState: ReadState = () => {
 
 /** For the program. `hybrid:policy` is in the stack's configuration, also if the settings are in code. */
 export const judgingOfRun = (): Judging => ({
-  goesOn: goesOnAfterFindings(),
+  // A command that asks for the settings judges them itself.
+  goesOn: goesOnAfterFindings() || handOver() !== undefined,
   readState,
   exemptions: exemptionsIn(parseSection(new pulumi.Config(namespace).get("policy"))),
 });

@@ -47,6 +47,23 @@ export interface Planned<Result> {
   readonly failures: readonly unknown[];
 }
 
+/** Sections that the state has completed, and the problems that only the state shows. */
+export interface WithState {
+  readonly sections: Sections;
+  readonly problems: readonly Problem[];
+}
+
+/** The warnings of a validation, and the problems of the state, which has the better fix for a version. */
+export const withStateProblems = (
+  warnings: readonly Problem[],
+  ofState: readonly Problem[],
+): readonly Problem[] => [
+  ...warnings.filter(
+    ({ path }) => !path.endsWith(".version") || !ofState.some((problem) => problem.path === path),
+  ),
+  ...ofState,
+];
+
 export interface Platform {
   readonly schemas: Schemas;
   readonly advice: SchemaAdvice;
@@ -62,8 +79,8 @@ export interface Platform {
   checkParts(parts: PartialSettings, input: Sections, judging: Judging): Planned<PartialSettings>;
   /** Replaces the problems that have another cause, which only the written text shows. */
   withCauses(written: Sections, found: readonly Problem[]): readonly Problem[];
-  /** Whether a key is the section or a secret of a feature, also of one that is not loaded. */
-  isOfFeature(key: string): boolean;
+  /** Adds what the applications keep from the state of this run. */
+  withState(written: Sections): WithState;
 }
 
 const unchanged = <Result>(settings: Result): Planned<Result> => ({
@@ -89,7 +106,7 @@ export const noPlatform: Platform = {
   plan: unchanged,
   checkParts: unchanged,
   withCauses: (_written, found) => found,
-  isOfFeature: () => false,
+  withState: (sections) => ({ sections, problems: [] }),
 };
 
 function isPlatformSection(key: string, section: unknown): boolean {

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { wayToProject } from "../base/root";
 import { judgingOfRun } from "./judgingOfRun";
 import { ConfigError } from "./problems/configError";
 import { joinProblems } from "./joinProblems";
@@ -15,7 +16,7 @@ import { valueAt, valueAtPath } from "../base/values";
 import { copyProblems, rememberValid } from "./copiedSettings";
 import { secretsOfRun } from "./run/secretsOfRun";
 import { lateValues, throwProblems } from "./problems/inCode";
-import type { Platform } from "./platform";
+import { type Platform, withStateProblems } from "./platform";
 import { noteSecrets } from "./file/secretSettings";
 import { validateWith } from "./validate";
 import type { ClusterSettings } from "./writtenSettings";
@@ -40,23 +41,12 @@ export const isValidated = (settings: ClusterSettings | Settings): settings is S
   defaulted.every((path) => valueAtPath(settings, path.split(".")) !== undefined) &&
   settings.nodes.every(({ localPathGiB }) => localPathGiB !== undefined);
 
-/** The sections that only a stack file can have. */
-function misplaced(key: string, platform: Platform): readonly Problem[] {
-  const problem = (message: string, fix: string): readonly Problem[] => [
-    { path: key, label: `settings.${key}`, message, ...textFix(fix) },
-  ];
-  if (key === "policy") {
-    return problem(
-      "has no effect, because the policy pack starts before the program",
-      "write it as hybrid:policy into the stack's configuration",
-    );
-  }
-  if (!platform.isOfFeature(key)) return [];
-  return problem(
-    "belongs to a feature, which only hybridStack() creates",
-    "remove it, or use a stack file (docs/pulumi/components.md#what-needs-a-stack-file)",
-  );
-}
+const misplacedPolicy: Problem = {
+  path: "policy",
+  label: "settings.policy",
+  message: "has no effect, because the policy pack starts before the program",
+  ...textFix("write it as hybrid:policy into the stack's configuration"),
+};
 
 /**
  * Completes and checks settings as those of a stack file. Validated ones stay as they are, and are checked again if changed.
@@ -75,12 +65,12 @@ export function validatedSettings(given: ClusterSettings | Settings, platform: P
   noteSecrets(secretsOfRun());
   throwProblems([
     ...lateValues(given, ["settings"]),
-    ...Object.keys(given).flatMap((key) => misplaced(key, platform)),
+    ...("policy" in given ? [misplacedPolicy] : []),
   ]);
   const stack = pulumi.getStack();
   // Without undefined values, as in a stack file.
   const written = JSON.parse(JSON.stringify(given)) as Record<string, unknown>;
-  const { sections, findings, locate } = withFilesBeside(".", written);
+  const { sections, findings, locate } = withFilesBeside(wayToProject(), written);
   const name = valueAt(written, "cluster", "name");
   const resourcesOfCluster = (): unknown =>
     exportedResources()?.filter(
@@ -88,12 +78,13 @@ export function validatedSettings(given: ClusterSettings | Settings, platform: P
     );
   sections["cluster"] = withDeployedVersions(sections["cluster"], stack, resourcesOfCluster, warn);
   const judging = judgingOfRun();
-  const { settings, problems, warnings } = validateWith(platform, sections, {
+  const deployed = platform.withState(sections);
+  const { settings, problems, warnings } = validateWith(platform, deployed.sections, {
     ...judging,
     awaitsWorkers: true,
   });
   const found = locate([
-    ...warnings,
+    ...withStateProblems(warnings, deployed.problems),
     ...problems,
     ...judgeFindings(findings, judging),
     ...placeholdersOfRun(settings ?? {}, judging),

@@ -27,7 +27,7 @@ export type ValidationResult = { readonly warnings: readonly Problem[] } & (
 
 export interface ValidationOptions extends Judging {
   /** The argument `node` of each TalosNode, as it is written. The checks count them, and the result has them. */
-  readonly addedWorkers?: readonly unknown[];
+  readonly addedWorkers?: readonly unknown[] | undefined;
 }
 
 /** All sections but those of the features. */

@@ -1,10 +1,11 @@
 import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
+import { outputsIn } from "../base/pulumi/state";
 import type { Progress } from "../cli/base/terminal/progress";
 import { provideSnapshot } from "../cli/commands/preview/simulatedSnapshot";
 import { labDirectoryIn, labStack } from "../cli/stack/selectStack";
-import { runEngine } from "../cli/stack/state/runEngine";
+import { packOf, runEngine } from "../cli/stack/state/runEngine";
 import { PulumiCli, type PulumiResult } from "../base/pulumi/cli";
 import type { PulumiError } from "../base/pulumi/error";
 import { type PulumiOptions, runPulumi } from "../base/pulumi/process";
@@ -293,7 +294,7 @@ export class Lab {
     const rules = ["only-vps-nodes-are-public", "kubeconfig-leads-to-vps"];
     const config = Object.fromEntries(rules.map((rule) => [rule, { privateCidrs }]));
     writeFileSync(settings, JSON.stringify(config));
-    const pack = path.join(this.#project, "policies");
+    const pack = path.resolve(this.#project, packOf(this.#project));
     return ["--policy-pack", pack, "--policy-pack-config", settings];
   }
 
@@ -301,7 +302,7 @@ export class Lab {
   public outputs(): Promise<Outputs> {
     const explain = ({ reason }: PulumiError): Error =>
       new LabError(`the stack has no outputs: ${reason}`);
-    return this.cli.with({ explain }).outputs();
+    return this.cli.with({ explain }).decryptedState().then(outputsIn);
   }
 
   /**

@@ -32,7 +32,7 @@ export const labUpOptions: readonly string[] = [
 /** Runs the real `pulumi` on the lab's stack file, without prompts. */
 function pulumiScript({ forOperators, directory, root }: Lab): string {
   const { env, configFile, policies } = forOperators;
-  const [, , ...packSettings] = policies;
+  const [, pack = "", ...packSettings] = policies;
   const file = `--config-file ${shellWord(configFile)}`;
   return [
     `cd ${shellWord(root)}`,
@@ -44,9 +44,9 @@ function pulumiScript({ forOperators, directory, root }: Lab): string {
     `preview | refresh | destroy | import | config) set -- "$@" ${file} ;;`,
     "esac",
     // The folder of the command has no policy pack.
-    'for word; do shift; case "$word" in /*/policies) word=policies ;; esac; set -- "$@" "$word"; done',
+    `for word; do shift; case "$word" in policies | /*/policies) word=${shellWord(pack)} ;; esac; set -- "$@" "$word"; done`,
     'case "$*" in',
-    `*"--policy-pack policies"*) set -- "$@" ${packSettings.map(shellWord).join(" ")} ;;`,
+    `*"--policy-pack "*) set -- "$@" ${packSettings.map(shellWord).join(" ")} ;;`,
     "esac",
     'exec pulumi "$@"',
   ].join("\n");

@@ -18,7 +18,12 @@ import {
   readPropertiesOnce,
   watchRuleLevels,
 } from "./engine/sdkHooks";
-import { declaredFeatures, initialSettings, patchedFieldsIn } from "./engine/stackConfiguration";
+import {
+  declaredFeatures,
+  initialSettings,
+  patchedFieldsIn,
+  asDeployed,
+} from "./engine/stackConfiguration";
 import { suppressUnknownWarnings } from "./engine/suppressUnknownWarnings";
 import { rulesWith } from "./rules";
 import type { ParsedStackFile } from "../platform/stackFile/parsedStackFile";
@@ -47,7 +52,9 @@ export function servePack(features: Features, directory?: string): void {
   // The SDK reads both at each request, and the configuration can arrive after the pack has started.
   const policies: Policies = [];
   const initial: PolicyPackConfig = {};
-  onStackConfiguration((config, stack, { organization, isUpdate }) => {
+  onStackConfiguration((given, stack, { organization, isUpdate }) => {
+    const config = asDeployed(given);
+    const hasStackFile = "hybrid:nodes" in config;
     // A backend without organizations reports this name.
     const prefix = ["", "organization"].includes(organization) ? "" : `${organization}/`;
     const file = writtenFile(stack, features);
@@ -60,13 +67,14 @@ export function servePack(features: Features, directory?: string): void {
       deployed: () => deployedResources(prefix + stack),
     });
     const enabled = declaredFeatures(config, features);
-    setEnabledFeatures(enabled);
+    setEnabledFeatures(enabled, features);
+    // The features of settings in code are known only when their cluster registers.
     const rules = rulesWith(
-      [...enabled.keys()].flatMap(
+      (hasStackFile ? [...enabled.keys()] : Object.keys(features)).flatMap(
         (key) => (featureFile(key, "rules", directory) as Policies | undefined) ?? [],
       ),
     );
-    const served = "hybrid:nodes" in config ? rules : withoutDefaults(rules);
+    const served = hasStackFile ? rules : withoutDefaults(rules);
     policies.splice(0, policies.length, ...served.map(suppressUnknownWarnings));
     for (const name of Object.keys(initial)) Reflect.deleteProperty(initial, name);
     Object.assign(initial, initialSettings(rules, config, stack, features));

@@ -2,6 +2,8 @@
 export const resourceType = {
   stack: "pulumi:pulumi:Stack",
   hybridCluster: "hybrid:cluster:HybridCluster",
+  /** Has the outputs of a cluster whose settings are in code. Its program decides which of them the stack has. */
+  clusterOutputs: "hybrid:cluster:Outputs",
   hetznerAllowances: "hybrid:cluster:HetznerAllowances",
   app: "hybrid:app:App",
   persistentAuth: "hybrid:secrets:PersistentAuth",

@@ -77,10 +77,13 @@ export const hasSecretPatches = (configuration: unknown): boolean =>
 
 /** The outputs in a decrypted state, as `pulumi stack output --show-secrets` prints them. */
 export const outputsIn = ({ deployment }: ExportedState): Readonly<Record<string, unknown>> =>
-  unwrapSecrets(
-    deployment.resources.find(({ type, parent }) => type === resourceType.stack && !parent)
-      ?.outputs ?? {},
-  ) as Readonly<Record<string, unknown>>;
+  unwrapSecrets(clusterOutputsIn(deployment.resources)) as Readonly<Record<string, unknown>>;
+
+/** The outputs of the stack, and above them those of a cluster whose settings are in code. */
+export const clusterOutputsIn = (resources: readonly StateResource[]): object => ({
+  ...resources.find(({ type, parent }) => type === resourceType.stack && !parent)?.outputs,
+  ...resources.find(({ type }) => type === resourceType.clusterOutputs)?.outputs,
+});
 
 /** Each secret keeps only its signature. The result has no `version`, so Pulumi refuses to import it. */
 export const withoutSecrets = ({ deployment }: ExportedState): ExportedState =>

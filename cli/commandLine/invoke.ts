@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { interruptSignals } from "../../base/processes";
+import { wordCommandForCode } from "../../config/problems/wording";
 import { isInsideLab } from "../../config/run/simulatedRun";
 import { projectDirectory } from "../../base/root";
 import { refuseOutdatedState } from "../backups/state/refuseOutdatedState";
@@ -113,6 +114,7 @@ async function withProxmoxTrust(
 export async function invoke(parsed: ParsedCommand<Command>, own: Process): Promise<number> {
   const { needs, needsNewestState, onLab, stopsAtOnce, load } = parsed.definition;
   const { atEnd, end } = cleanUps(stopsAtOnce === true);
+  wordCommandForCode(false);
   const invocation = invocationOf(parsed, own, atEnd);
   const labProgram =
     invocation.stack === labStack && !isInsideLab() ? onLab?.(invocation) : undefined;

@@ -1,3 +1,4 @@
+// @lazyImports
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
@@ -5,6 +6,7 @@ import { pulumiHome } from "../../base/pulumi/home";
 import { packageDirectory } from "../../base/root";
 import { stackNames } from "../../base/pulumi/stackNames";
 import { UsageError } from "../base/command/exitCodes";
+import { programOf } from "./readStack";
 
 /** The stack of `hybrid lab`. It is never the default. */
 export const labStack = "lab";
@@ -81,6 +83,8 @@ export function selectStack(directory: string, given?: string, env = process.env
   const names = ownStacks(directory);
   const stack = given ?? defaultStack(directory, names, env);
   if (stack !== "") return stack;
+  // A new Pulumi project has no file of a stack yet. Pulumi suggests this name for its first stack.
+  if (names.length === 0 && programOf(directory, "dev") !== undefined) return "dev";
   if (names.length === 0)
     throw new UsageError(
       `--stack: missing, and ${directory} has no stack file`,

@@ -4,10 +4,10 @@ import { decryptSettings } from "../../platform/stackFile/encryptedSettings";
 import { refuseMisreadValues } from "../../platform/stackFile/rewriteGuard";
 import { isPassedFinding } from "../../config/checks/common/judgeFindings";
 import type { Settings } from "../../config/sections/settings";
-import { readStackFile } from "../../platform/stackFile/stackFile";
 import { parseSettings } from "../../platform/stackFile/stackSettings";
 import { features } from "../../platform/features";
 import type { StandingFinding } from "./findings";
+import { readStack } from "./readStack";
 
 const ignore = (): void => undefined;
 
@@ -26,8 +26,8 @@ export function readSettings(
   options: SettingsOptions = {},
 ): Settings {
   const { rewritesStackFile, warn, onFinding, readState = stateReader(stack, directory) } = options;
-  const written = readStackFile(directory, stack);
-  if (rewritesStackFile) {
+  const { text: written, program } = readStack(directory, stack);
+  if (rewritesStackFile && program === undefined) {
     refuseMisreadValues(path.join(directory, `Pulumi.${stack}.yaml`), stack, ignore, features);
   }
   return parseSettings(

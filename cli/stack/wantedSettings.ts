@@ -3,10 +3,10 @@ import { notesWithoutState } from "../../migrations/platform/databases";
 import type { ReadState } from "../../base/pulumi/cli";
 import { decryptSettings } from "../../platform/stackFile/encryptedSettings";
 import type { Settings } from "../../config/sections/settings";
-import { readStackFile } from "../../platform/stackFile/stackFile";
 import { parseSettings } from "../../platform/stackFile/stackSettings";
 import { parseStackFile } from "../../platform/stackFile/stackText";
 import { features } from "../../platform/features";
+import { readStack } from "./readStack";
 
 /** What the stack file states. */
 export interface Wanted {
@@ -29,7 +29,7 @@ export interface Wanted {
  * @throws ConfigError if neither is valid
  */
 export function wantedOf(directory: string, stack: string): Wanted {
-  const text = decryptSettings(directory, stack, readStackFile(directory, stack), features);
+  const text = decryptSettings(directory, stack, readStack(directory, stack).text, features);
   const read = (readState: ReadState) => {
     const findings: string[] = [];
     const settings = parseSettings(

@@ -8,12 +8,13 @@ import type { HybridCluster, NodeSummary } from "../hybridCluster";
 import {
   backupKeysOf,
   clusterOf,
-  dependenciesOf,
+  dependenciesOfOperator,
   type InCluster,
   joinCluster,
   requireSetting,
 } from "../hybridCluster/inCluster";
 import { installChart } from "../shared/helm/charts";
+import { compositionOf } from "../shared/run/composition";
 import { openDigest } from "../shared/workloads/configHash";
 import { externalDnsValues, pdnsWebhookValues, powerDnsOperatorValues } from "./chartValues";
 import { backupSummary } from "./databaseObjects";
@@ -44,7 +45,7 @@ export class GaleraDns extends pulumi.ComponentResource {
     const joined = joinCluster({ type: "GaleraDns", name }, cluster, opts);
     super("hybrid:dns:GaleraDns", name, { zoneNames }, joined);
     const backupKeys = orRefuse(() => requireZonesAndKeys(cluster));
-    const dependsOn = dependenciesOf(args);
+    const dependsOn = dependenciesOfOperator(args);
     const { settings, auth: credentials, nodes } = cluster;
     const { dns } = settings;
     const addressOf = (node: string): pulumi.Output<string> => nodeAddress(nodes, node, this);
@@ -94,6 +95,9 @@ export class GaleraDns extends pulumi.ComponentResource {
     );
     this.dsCommands = Object.fromEntries(signedZones.map((zone) => [zone, dsCommand(zone)]));
     this.backups = backupSummary(dns);
+    const { outputs, backups } = compositionOf(settings);
+    Object.assign(outputs, { nameServers: this.nameServers, dsCommands: this.dsCommands });
+    backups["dns"] = this.backups;
     this.registerOutputs({
       nameServers: this.nameServers,
       dsCommands: this.dsCommands,

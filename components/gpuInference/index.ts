@@ -9,13 +9,14 @@ import { orRefuse } from "../../config/problems/refusal";
 import type { Settings } from "../../config/sections/settings";
 import {
   clusterOf,
-  dependenciesOf,
+  dependenciesOfOperator,
   type InCluster,
   joinCluster,
   requireSetting,
 } from "../hybridCluster/inCluster";
 import { operatorObject } from "../shared/kubernetes/operatorObject";
 import { requireArguments } from "../shared/run/arguments";
+import { compositionOf } from "../shared/run/composition";
 import type { Vault } from "../vault";
 import { readsSecretsLabel } from "../vault/secrets/serviceSecret";
 import { createClientSecrets, createLoginSecret } from "./clientSecrets";
@@ -69,7 +70,7 @@ export class GpuInference extends pulumi.ComponentResource {
     const { inference } = settings;
     const hostname = orRefuse(() => checkedHostname(settings, args));
     const after = (...resources: pulumi.Resource[]) => ({ parent: this, dependsOn: resources });
-    const afterVault = after(...dependenciesOf(args), ...args.vault.ready);
+    const afterVault = after(...dependenciesOfOperator(args), ...args.vault.ready);
 
     const gpuStack = createGpuStack(name, inference.gpuStack, afterVault);
     const namespace = new k8s.core.v1.Namespace(
@@ -104,6 +105,7 @@ export class GpuInference extends pulumi.ComponentResource {
     createRoute(name, hostname, settings, after(service));
 
     this.url = `https://${hostname}/v1`;
+    compositionOf(settings).outputs["inferenceUrl"] = this.url;
     this.registerOutputs({ url: this.url });
   }
 }

@@ -2,6 +2,11 @@
 import path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { hasEngine, isInline } from "../../base/pulumi/run";
+import type { FixedSettings } from "../../config/deployed/changes/fixedSettings";
+import { lateValues, throwProblems } from "../../config/problems/inCode";
+import { handOver } from "../../config/run/handOver";
+import { settingsOfRun } from "../../config/writtenArguments";
+import { compositionOf } from "../shared/run/composition";
 import { guardWithWorkers } from "../talosNode/workerChecks";
 import { type HeldVersions, parseHeldVersions } from "../../config/deployed/state/upgradeRun";
 import { guardRun, refuse } from "../../config/problems/refusal";
@@ -26,7 +31,7 @@ import { PersistentAuth } from "./persistentAuth";
 import { BackupFolder } from "./protection/folder";
 import { requiredTokens, vendorsWithoutProvider, withProviders } from "./providers";
 import { type ClusterSecrets, secretIfSet } from "./secrets";
-import { warnOfArguments } from "./unreadSections";
+import { warnOfArguments, requirePlatform } from "./unreadSections";
 
 /** The arguments of HybridCluster. */
 export interface HybridClusterInputs {
@@ -97,7 +102,19 @@ export interface CompletedCluster {
   readonly upgrade: HeldVersions | undefined;
   /** Set if this run checks and marks the folder of the backups itself. */
   readonly backupFolder: BackupFolder | undefined;
+  /** The output of that name. Rejects if the guard refuses the settings. */
+  readonly fixedSettings: Promise<FixedSettings>;
   readonly opts: pulumi.ComponentResourceOptions;
+}
+
+/** Hands the settings over to a command that asks for them, and takes those that the lab has rewritten. */
+function settingsToValidate(
+  name: string,
+  given: HybridClusterInputs["settings"],
+): HybridClusterInputs["settings"] {
+  if (!isValidated(given)) throwProblems(lateValues(given, ["settings"]));
+  handOver()?.clusters.push({ name, settings: JSON.parse(JSON.stringify(given)) });
+  return settingsOfRun(given) as HybridClusterInputs["settings"];
 }
 
 /** Checks the arguments, starts the guards, and creates what the owner has not, with the URNs of `hybridStack()`. */
@@ -112,7 +129,8 @@ export function completeCluster(
   requireArguments("HybridCluster", inputs, ["settings"]);
   rejectOtherArguments("HybridCluster", inputs, argumentNames);
   const { secrets = {} } = inputs;
-  const settings = validatedSettings(inputs.settings, validationOf(inputs.settings));
+  const written = settingsToValidate(name, inputs.settings);
+  const settings = validatedSettings(written, validationOf(written));
   const nodeNames = settings.nodes.map((node) => node.name);
   const withoutProvider = vendorsWithoutProvider(settings, opts);
   const providerNames = withoutProvider.map(({ vendor }) => vendor);
@@ -124,9 +142,14 @@ export function completeCluster(
   const upgrade = inputs.upgrade ?? parseHeldVersions(process.env[upgradeVariable]);
 
   // The guards, for which the resources wait.
-  if (!isValidated(inputs.settings)) guardWithWorkers(settings);
-  void guardCluster(settings, upgrade, [name, `${name}-auth`]);
+  if (!isValidated(written)) {
+    compositionOf(settings).written = written;
+    // A command that asks for the settings checks them with all workers.
+    if (handOver() === undefined) guardWithWorkers(settings);
+  }
+  const fixedSettings = guardCluster(settings, upgrade, [name, `${name}-auth`]);
   void guardRun(guardCreatedApps(settings));
+  void guardRun(requirePlatform(settings));
   const [backupFolder, afterChecks] = upgrade
     ? [undefined, {}]
     : guardFolder(name, inputs, settings);
@@ -144,6 +167,7 @@ export function completeCluster(
     gatewayApiChart: chart,
     upgrade,
     backupFolder,
+    fixedSettings,
     opts: componentOptions(ownOpts, settings.helmValues),
   };
 }

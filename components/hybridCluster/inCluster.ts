@@ -4,7 +4,7 @@ import { editFix } from "../../config/problems/fix";
 import { throwProblems } from "../../config/problems/inCode";
 import { orRefuse } from "../../config/problems/refusal";
 import { requireArguments } from "../shared/run/arguments";
-import { guardComponent } from "../shared/run/composition";
+import { guardComponent, compositionOf } from "../shared/run/composition";
 import type { HybridCluster } from ".";
 import { componentOptions } from "./options";
 
@@ -58,3 +58,9 @@ export const dependenciesOf = ({
   cluster,
   dependsOn = [],
 }: InCluster): readonly pulumi.Resource[] => [...cluster.platform, ...dependsOn];
+
+/** The same for a component with an operator. Admission checks the operator's objects until its policies skip them. */
+export const dependenciesOfOperator = (args: InCluster): readonly pulumi.Resource[] => [
+  ...dependenciesOf(args),
+  ...(compositionOf(args.cluster.settings).prerequisites?.() ?? []),
+];

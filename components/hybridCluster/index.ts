@@ -5,16 +5,19 @@ import { planZones } from "../../config/model/dns/plan";
 import { clusterMtu, type MtuChain } from "../../config/model/network/mtuChain";
 import { placementOf } from "../../config/model/nodes/placement";
 import { hasVendor } from "../../config/model/nodes/topology";
-import { orRefuse } from "../../config/problems/refusal";
+import { orRefuse, refuse } from "../../config/problems/refusal";
 import { unjoinedNodes } from "../../config/run/restoreRun";
 import type { Role, Settings, Site } from "../../config/sections/settings";
 import { ClusterProvider } from "../shared/kubernetes/clusterProvider";
 import { transformKubernetesResources } from "../shared/kubernetes/transformations";
+import { compositionOf } from "../shared/run/composition";
+import { loadPlatform } from "../shared/run/platform";
 import type { ClusterNode } from "../talosNode";
 import { reportPendingSchematics } from "../talosNode/machineConfig/pendingSchematics";
 import { completeCluster, type CompletedCluster, type HybridClusterInputs } from "./arguments";
 import { clusterAccess } from "./members/access";
 import { type ClusterMembers, clusterMembers, type MembersWithWorkers } from "./members/members";
+import { ClusterOutputs, outputsOf, type StackOutputs } from "./outputs";
 import type { PersistentAuth } from "./persistentAuth";
 import { policyInputs } from "./policyInputs";
 import { type ClusterSecrets, secretsFrom } from "./secrets";
@@ -123,12 +126,20 @@ export class HybridCluster extends pulumi.ComponentResource {
     const runtimes = createRuntimes(name, settings, { ...inCluster, dependsOn: configurations });
     this.platform = [...podNetwork, storage, ...quotas, this.certManager, ...runtimes];
 
+    const composition = compositionOf(settings);
+    if (settings.features) composition.prerequisites = () => loadPlatform().prerequisites(this);
+    if (composition.written) new ClusterOutputs(`${name}-outputs`, this);
     this.registerOutputs({ mtu: this.mtu });
   }
 
   /** The settings with all defaults. */
   public get settings(): Settings {
     return this.#args.settings;
+  }
+
+  /** The outputs of the cluster, and of the components that it has so far. `export = cluster.outputs` makes them those of the stack. */
+  public get outputs(): StackOutputs {
+    return outputsOf(this, this.#args.fixedSettings.catch(refuse));
   }
 
   /** The keys and passwords that outlive the cluster. */

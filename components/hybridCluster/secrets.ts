@@ -1,8 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
-import { namespace } from "../../config/file/configKeys";
+import { fullKey } from "../../config/file/configKeys";
 import type { BackupSecretKey, SecretKey, VaultSecretKey } from "../../config/names/coreSecrets";
 import { textFix } from "../../config/problems/fix";
 import { throwProblems } from "../../config/problems/inCode";
+import { handOver } from "../../config/run/handOver";
+import { storedSecret } from "../../config/run/storedSecret";
+import { hasDummySecrets } from "../../config/writtenArguments";
 import type { WrittenSecrets } from "../../config/writtenSettings";
 
 type Key = SecretKey | BackupSecretKey | VaultSecretKey | "dnsToken";
@@ -12,7 +15,8 @@ export type ClusterSecrets = Pick<WrittenSecrets<pulumi.Input<string>>, Key>;
 
 export function secretIfSet(given: ClusterSecrets, key: Key): pulumi.Output<string> | undefined {
   const value = given[key];
-  return value === undefined ? new pulumi.Config(namespace).getSecret(key) : pulumi.secret(value);
+  if (value === undefined || handOver() !== undefined) return storedSecret(fullKey(key));
+  return (hasDummySecrets() ? storedSecret(fullKey(key)) : undefined) ?? pulumi.secret(value);
 }
 
 /** @throws ConfigError that lists the missing ones */

@@ -1,11 +1,15 @@
 import { valueAtPath } from "../../base/values";
 import type { HeldVersions } from "../../config/deployed/state/upgradeRun";
+import { textFix } from "../../config/problems/fix";
+import { throwProblems } from "../../config/problems/inCode";
 import { parsePath } from "../../config/problems/problem";
 import { keyName, warn } from "../../config/problems/wording";
 import type { Settings } from "../../config/sections/settings";
 import { type ClusterSettings, isValidated } from "../../config/settingsInCode";
 import { declarationsOf } from "../shared/routing/declarations";
 import { compositionOf } from "../shared/run/composition";
+
+const page = "docs/pulumi/components.md";
 
 /** The sections that HybridCluster leaves to another component. */
 const componentsBySection = [
@@ -27,14 +31,31 @@ async function warnOfUnreadSections(written: object, settings: Settings): Promis
   const created = new Set(compositionOf(await Promise.resolve(settings)).components.values());
   const { namespaces, accepted } = declarationsOf(settings);
   // A program that calls `guardApps` serves these sections also without an application.
-  if (namespaces.size > 0 || accepted !== undefined) created.add("App");
+  if (namespaces.size > 0 || accepted !== undefined || created.has("Platform")) created.add("App");
   for (const [section, component] of componentsBySection) {
     const isWritten = valueAtPath(written, parsePath(section)) !== undefined;
     if (!isWritten || created.has(component)) continue;
+    const [lack, fix] =
+      component === "App"
+        ? ["does not call createPlatform", `call it (${page}#the-platform)`]
+        : [`creates no ${component}`, `create it (${page}#arguments)`];
     await warn(
-      `${keyName(section.replace("[0]", ""))}: has no full effect, because the program creates no ${component}. Fix: create it (docs/pulumi/components.md#arguments)`,
+      `${keyName(section.replace("[0]", ""))}: has no full effect, because the program ${lack}. Fix: ${fix}`,
     );
   }
+}
+
+/** @throws ConfigError if the settings have a feature that nothing creates. The run would delete a deployed one */
+export async function requirePlatform(settings: Settings): Promise<void> {
+  const { components, written } = compositionOf(await Promise.resolve(settings));
+  if (written === undefined || [...components.values()].includes("Platform")) return;
+  throwProblems(
+    (settings.features ?? []).map(({ key }) => ({
+      path: key in written ? key : "apps",
+      message: `needs the feature ${key}, but the program does not call createPlatform`,
+      ...textFix(`call it before the next 'await' (${page}#the-platform)`),
+    })),
+  );
 }
 
 export function warnOfArguments(

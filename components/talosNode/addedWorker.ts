@@ -8,9 +8,11 @@ import { lateValues, throwProblems } from "../../config/problems/inCode";
 import { isError } from "../../config/problems/problem";
 import { asGuardRefusal, guardRun } from "../../config/problems/refusal";
 import { namingWorkers } from "../../config/problems/workerPaths";
+import { handOver } from "../../config/run/handOver";
 import { replacedNode } from "../../config/run/replaceRun";
 import type { NodeSettings, Settings } from "../../config/sections/settings";
 import type { WrittenNode } from "../../config/settingsInCode";
+import { workerOfRun } from "../../config/writtenArguments";
 import { requireArguments } from "../shared/run/arguments";
 import { claimNames } from "../shared/run/claimedNames";
 import { addWorker } from "./workerChecks";
@@ -43,8 +45,10 @@ export function checkedWorkerArgs<Args>(
   address: () => pulumi.Output<string>,
 ): Args {
   requireArguments("TalosNode", args, ["cluster", "node"]);
-  const { cluster, node: written } = args;
+  const { cluster } = args;
+  const written = workerOfRun(args.node);
   throwProblems(lateValues(written, ["node"]));
+  handOver()?.workers.push(written);
   const { settings, node } = addWorker(cluster.settings, written);
   claimNames("node", [node.name]);
   void guardRun(rejectChanges(settings).catch(asGuardRefusal));

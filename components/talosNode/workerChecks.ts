@@ -21,6 +21,10 @@ interface Workers {
 
 const workersOf = ofCluster((): Workers => ({ written: [] }));
 
+/** The argument `node` of each TalosNode that a cluster has so far. */
+export const writtenWorkers = (settings: Settings): readonly unknown[] =>
+  workersOf(settings).written;
+
 /** @throws ConfigError if there is an error */
 function report(found: readonly Problem[]): void {
   throwProblems(found.filter(isError));

@@ -18,6 +18,7 @@ import {
 } from "../hybridCluster/inCluster";
 import type { PersistentAuth } from "../hybridCluster/persistentAuth";
 import { installChart } from "../shared/helm/charts";
+import { compositionOf } from "../shared/run/composition";
 import { externalVaultOf, serviceAccountPublicKey, setupScript } from "./external";
 import { flavors } from "./flavors";
 import { vaultNamespace } from "./names";
@@ -85,6 +86,9 @@ export class Vault extends pulumi.ComponentResource {
     this.backups = external
       ? `left to the owner of ${external.url}`
       : snapshotSummary(settings.vault, topologyOf(settings).quorum.length);
+    const { outputs, backups } = compositionOf(settings);
+    outputs["vaultSetup"] = this.setup;
+    backups["secrets"] = this.backups;
     this.registerOutputs({ backups: this.backups });
   }
 }

@@ -1,4 +1,5 @@
 import type { Problem } from "../problems/problem";
+import type { ProgramFacts } from "./programFacts";
 import type { Path, YamlText } from "./yamlText";
 
 export type Entries = Readonly<Record<string, unknown>>;
@@ -11,6 +12,8 @@ export interface StackDocument {
   readonly sections: Entries;
   /** Values that the engine reads differently from what is written, ignored keys, and unencrypted secrets. */
   readonly problems: readonly Problem[];
+  /** Set if the sections come from a program. */
+  readonly program?: ProgramFacts | undefined;
   readonly text: string;
   readonly yaml: YamlText;
   /** Converts the path of a setting, such as `["dns", "zones"]`, to its path in the document. */

@@ -75,7 +75,8 @@ function headingOf(problemCount: number, stack: string | undefined): string {
 
 function reportOf(problems: readonly Problem[], stack?: string, file?: StackDocument): string {
   // After a fix that moves entries, the index in a command would name another entry.
-  const asEdits = file !== undefined && problems.length > 1 && problems.some(mayMoveEntries);
+  const isOfFile = file !== undefined && file.program === undefined;
+  const asEdits = isOfFile && problems.length > 1 && problems.some(mayMoveEntries);
   const lines = [headingOf(problems.length, stack)];
   for (const problem of problems) lines.push(`  ${formatProblem(problem, stack, file, asEdits)}`);
   if (asEdits) lines.push(lastFirst);

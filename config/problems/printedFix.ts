@@ -122,7 +122,7 @@ export function printedEdit(
 /** The fix of a problem in one stack: a command that names the stack, or an edit that names file and line. */
 export function printedFix(problem: Problem, stack?: string, file?: StackDocument): string {
   const { remedy } = problem;
-  if (file === undefined && isInCode()) return fixInCode(remedy);
+  if (isInCode()) return fixInCode(remedy);
   if (printsCommand(remedy, file)) return remedyText(remedy, stack);
   return printedEdit(problem, stack, file) ?? remedyText(remedy, stack);
 }

@@ -20,7 +20,15 @@ export function wordForCode(): void {
   run().isInCode = true;
 }
 
-export const isInCode = (): boolean => hasRunInCode && run().isInCode;
+/** A command has no run: its process works on one stack. */
+let isCommandInCode = false;
+
+/** The same for the messages of a command. */
+export function wordCommandForCode(isOn: boolean): void {
+  isCommandInCode = isOn;
+}
+
+export const isInCode = (): boolean => isCommandInCode || (hasRunInCode && run().isInCode);
 
 const staysInConfig = (key: string): boolean => key === "policy" || allSecretKeys.includes(key);
 

@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
 import { gatewayApiVersion } from "../../catalog/gatewayApi";
 import { type Json, textAt } from "../../base/json";
-import { projectDirectory } from "../../base/root";
+import { projectDirectory, wayToProject } from "../../base/root";
 
 /** A relative path, so that previews do not depend on the directory of the checkout. */
 const directory = "./.tools/charts/gateway-api-crds";
@@ -18,7 +18,7 @@ export function gatewayApiChart(checkout: string = projectDirectory()): string {
   const file = path.join(checkout, directory, "Chart.yaml");
   const chart = existsSync(file) ? (parse(readFileSync(file, "utf8")) as Json) : null;
   const version = textAt(chart, "version") || "none";
-  if (version === gatewayApiVersion) return directory;
+  if (version === gatewayApiVersion) return `${wayToProject()}/${path.normalize(directory)}`;
   throw new pulumi.RunError(
     `${directory}: expected version ${gatewayApiVersion}, got ${version}. Fix: hybrid tools`,
   );

@@ -1,6 +1,7 @@
 import { isIPv4, isIPv6 } from "node:net";
 import { z } from "zod";
 import { contains, isNetwork } from "../../base/cidr";
+import { programKey } from "../../config/file/programFacts";
 import { decryptSettings, encryptedPaths } from "../../platform/stackFile/encryptedSettings";
 import { isPassedOn } from "../../config/file/secretSettings";
 import { withFilesBeside } from "../../config/file/filesBeside";
@@ -106,7 +107,8 @@ export function onLoopback(
   { known = {}, file = "the stack file", warn }: LoopbackOptions = {},
 ): OnLoopback {
   const clusterNetworks = clusterNetworksOf(originalSettings(text, file, warn));
-  const { config, sections } = parseStackFile(dummyStackFile(text, undefined, features), features);
+  const dummies = dummyStackFile(text, undefined, features);
+  const { config, sections, program } = parseStackFile(dummies, features);
   const own = Object.entries(config).filter(
     ([key]) => !key.startsWith("hybrid:") && !providerKey.test(key),
   );
@@ -127,7 +129,13 @@ export function onLoopback(
     return address ?? host;
   };
 
-  const mapped = withHosts({ ...sections, ...Object.fromEntries(own) }, (host, form, path) => {
+  // The workers of a program have addresses too.
+  const written = {
+    ...sections,
+    ...Object.fromEntries(own),
+    ...(program && { [programKey]: program }),
+  };
+  const mapped = withHosts(written, (host, form, path) => {
     // No name below `invalid` has an address (RFC 6761).
     if (refusesLoopback(path)) return `${path[0]}.invalid`;
     if (!isAtHome(host) && !isRemote(host, clusterNetworks)) return host;
@@ -138,7 +146,7 @@ export function onLoopback(
   const withNetworks = withTexts(mapped, (value, path) => {
     // A record that names a node must still name it.
     if (isPublished(path))
-      return value.replaceAll(ipv4InText, (written) => addresses.get(written) ?? written);
+      return value.replaceAll(ipv4InText, (address) => addresses.get(address) ?? address);
     const [, address = "", prefix] = /^([\d.]+)\/(\d|[12]\d|3[0-2])$/.exec(value) ?? [];
     if (!isIPv4(address) || lan === "" || !contains(lan, value)) return value;
     if (prefix === "32") return `${addressOf(address)}/32`;
@@ -152,6 +160,7 @@ export function onLoopback(
   const { settings, problems } = validate(
     withFilesBeside(projectDirectory(), copy.sections).sections,
     features,
+    { addedWorkers: copy.program?.workers },
   );
   if (settings === undefined) {
     const lines = problems.map(({ path, message }) => `\n  hybrid:${path}: ${message}`);

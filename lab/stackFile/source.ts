@@ -1,6 +1,8 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { stackNames } from "../../base/pulumi/stackNames";
 import { shellWord } from "../../base/shell";
+import { readStack } from "../../cli/stack/readStack";
 import { decryptSettings } from "../../platform/stackFile/encryptedSettings";
 import { formatValue } from "../../config/problems/problem";
 import type { Settings } from "../../config/sections/settings";
@@ -52,14 +54,22 @@ function labSource({ root, stackFile: text = readStackFile(root, "lab") }: Sourc
   return { stackFile, settings, record: { cluster: settings.cluster.name } };
 }
 
-function fileSource({ root, directory, networks }: SourceOptions, file: string): Source {
+/** The text of a stack of the project, which can have its settings in a program, or that of any other file. */
+function textOf(root: string, file: string): string {
   const location = path.resolve(root, file);
+  const stack = /^Pulumi\.([^/]+)\.yaml$/.exec(path.relative(root, location))?.[1];
+  const isOfProject = existsSync(location) || stackNames(root).length === 0;
+  if (stack !== undefined && isOfProject) return readStack(root, stack, features).text;
   if (!existsSync(location) || !statSync(location).isFile()) {
     throw new LabError(
       `--file: expected a stack file, got ${formatValue(file)}. Fix: write a path such as --file Pulumi.prod.yaml`,
     );
   }
-  const { text } = readStackFileAt(location, features);
+  return readStackFileAt(location, features).text;
+}
+
+function fileSource({ root, directory, networks }: SourceOptions, file: string): Source {
+  const text = textOf(root, file);
   const { addresses: known } = readSourceRecord(directory);
   const { addresses, ...mapped } = onLoopback(text, networks, { known, file, warn: printWarning });
   return { ...mapped, record: { file, cluster: mapped.settings.cluster.name, addresses } };

@@ -25,7 +25,7 @@ export function unlistedFeature(
     path: key,
     message: `belongs to the feature ${folder}, but the program does not load features`,
     ...textFix(
-      "remove it, or call hybridStack() in index.ts, and move your own resources to custom/index.ts (docs/pulumi/components.md#what-needs-a-stack-file)",
+      "remove it, or call hybridStack() in index.ts, and move your own resources to custom/index.ts (docs/pulumi/custom-code.md)",
     ),
   };
 }

@@ -1,3 +1,4 @@
+// @lazyImports
 import { checksWith } from "../../config/checks";
 import type { AppReader, Check } from "../../config/checks/common/check";
 import type { Platform, Sections } from "../../config/platform";
@@ -8,8 +9,8 @@ import { withMarkedValues } from "../apps/checks/markedValues";
 import { withFeatureKeys } from "../apps/model/featureKeys";
 import { withRequestedSections } from "../plans/enabled";
 import type { Features } from "../plans/feature";
-import { unlistedFeature } from "../plans/unlisted";
 import { platformChecks } from "./checks";
+import { withDeployedApps } from "./deployedApps";
 import { planning } from "./planning";
 import { stackSchemaOf } from "./schema";
 import { schemaAdvice } from "./schemaAdvice";
@@ -25,7 +26,7 @@ export const platformWith = (features?: Features): Platform => ({
   withImplied: (written) => withRequestedSections(withFeatureKeys(written, features), features),
   ...planning(features),
   withCauses: (written, found) => withMarkedValues(written["apps"], found),
-  isOfFeature: (key) => unlistedFeature(key) !== undefined,
+  withState: (written) => withDeployedApps(written, features),
 });
 
 /** All checks of a stack file. */

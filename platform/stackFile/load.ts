@@ -1,24 +1,29 @@
 import { existsSync } from "node:fs";
 import * as pulumi from "@pulumi/pulumi";
+import { withStateProblems } from "../../config/platform";
+import { handOver } from "../../config/run/handOver";
 import { withAbsentKey } from "../../config/sections/absentKeys";
 import { loadedFeatures } from "../apps/model/inCode";
-import { withKeptVersions } from "../apps/deployed/keptVersions";
 import { upgradeVariable } from "../../config/run/repairRun";
-import { restoredImages } from "../../config/run/restoreRun";
 import { storedSecretKeys } from "../apps/model/storedSecrets";
 import type { PartialSettings } from "../../config/checks/common/check";
 import { dnsTokenProblems } from "../../config/checks/dns/provider";
 import { judgingOfRun } from "../../config/judgingOfRun";
 import { ConfigError } from "../../config/problems/configError";
+import { withDeployedApps } from "../settings/deployedApps";
+import {
+  missingAppSecret,
+  missingSecret,
+  platformSecrets,
+  type PlatformSecrets,
+} from "../settings/secrets";
 import { encryptionWarnings, hideEncrypted, noteOtherSecrets } from "./encryptedSettings";
-import { withDeployedDatabases } from "../../migrations/platform/databases";
 import { deployedVersions, withDeployedVersions } from "../../config/deployed/state/versions";
 import { enabledFeatures, neededSecrets, unusedSecrets } from "../plans/enabled";
 import type { Features } from "../plans/feature";
 import { stackSchemaOf } from "../settings/schema";
 import { judgeFindings } from "../../config/checks/common/judgeFindings";
 import { withFilesBeside } from "../../config/file/filesBeside";
-import { secretFix } from "../../config/problems/fix";
 import { messageOf } from "../../base/messageOf";
 import { placeholdersOfRun } from "../../config/deployed/state/placeholdersOfRun";
 import type { Problem } from "../../config/problems/problem";
@@ -29,15 +34,11 @@ import type { Settings } from "../../config/sections/settings";
 import { unknownOwnKey } from "../../config/checks/input/schemaProblems";
 import {
   type BackupSecretKey,
-  backupSecretKeys,
   coreSecrets,
   type SecretKey,
-  type SecretSpec,
   type VaultSecretKey,
-  smtpPasswordKey,
 } from "../../config/names/coreSecrets";
 import { neededCoreSecrets, requiredSecrets } from "../../config/model/cluster/neededSecrets";
-import { setSecretFix } from "../../config/problems/secretFixes";
 import { readStackFileAt } from "./stackFile";
 import { namespace, parseSection, shortKey } from "../../config/file/configKeys";
 import { exportedResources } from "../../base/pulumi/stackState";
@@ -56,13 +57,9 @@ export type Secrets = Readonly<Record<SecretKey, pulumi.Output<string>>> & {
   readonly backup?: Readonly<Record<BackupSecretKey, pulumi.Output<string>>>;
   /** Set if `dns.provider` is. */
   readonly dnsToken?: pulumi.Output<string>;
-  /** Values of `{config: <key>}` in `apps`, by key. */
-  readonly apps: Readonly<Record<string, pulumi.Output<string>>>;
   /** The secrets that the section `vault` needs. */
   readonly vault: Readonly<Partial<Record<VaultSecretKey, pulumi.Output<string>>>>;
-  /** The secrets that the enabled features need, by key. Those below `apps:` have that prefix. */
-  readonly features: Readonly<Record<string, pulumi.Output<string>>>;
-};
+} & PlatformSecrets;
 
 type TokenKey = Exclude<SecretKey, `sealing${string}`>;
 
@@ -103,20 +100,6 @@ function writtenFile(stack: string, features?: Features): ParsedStackFile | unde
   }
 }
 
-/** No message contains the value of a secret. */
-const missingSecret = (secret: SecretSpec): Problem => ({
-  path: secret.key,
-  message: "is missing, expected a secret",
-  cause: "missing",
-  ...setSecretFix(secret),
-});
-
-const missingAppSecret = (key: string): Problem => ({
-  path: "apps",
-  message: `expected the secret apps:${key}, which an application reads, got none`,
-  ...secretFix(`apps:${key}`),
-});
-
 /** Adds the tokens of the vendors. That of a site without nodes may be absent. */
 function withTokens(others: Omit<Secrets, TokenKey>, config: pulumi.Config): Secrets {
   for (const token of coreSecrets.filter(({ site }) => site !== undefined)) {
@@ -140,6 +123,7 @@ export function loadConfig(
 ): LoadedConfig {
   // An owner's program can test a `ConfigError` with `instanceof pulumi.RunError`.
   Object.setPrototypeOf(RunError.prototype, pulumi.RunError.prototype);
+  Object.assign(handOver() ?? {}, { readsStackFile: true });
   try {
     return readConfig(onRejected, features);
   } catch (error) {
@@ -166,19 +150,9 @@ function readConfig(
   if (pulumi.runtime.getEngine() !== undefined && "cluster" in sections) {
     const name = [pulumi.getOrganization(), pulumi.getProject(), pulumi.getStack()].join("/");
     sections["cluster"] = withDeployedVersions(sections["cluster"], name, exportedResources, warn);
-    // Without the features, no application has a database.
-    const deployed = features && withDeployedDatabases(sections, exportedResources);
-    Object.assign(sections, deployed?.sections);
-    ofState.push(...(deployed?.problems ?? []));
-    if (Array.isArray(sections["apps"])) {
-      const { apps, problems } = withKeptVersions<unknown>(
-        sections["apps"],
-        exportedResources,
-        restoredImages(pulumi.getStack()),
-      );
-      sections["apps"] = apps;
-      ofState.push(...problems);
-    }
+    const deployed = withDeployedApps(sections, features);
+    Object.assign(sections, deployed.sections);
+    ofState.push(...deployed.problems);
   }
   const judging = judgingOfRun();
   const validated = validate(sections, features, judging);
@@ -191,11 +165,7 @@ function readConfig(
   const appsConfig = new pulumi.Config("apps");
   const appKeys = storedSecretKeys(settings ?? valid);
   const found = [
-    // The state gives the better fix for a version.
-    ...warnings.filter(
-      ({ path }) => !path.endsWith(".version") || !ofState.some((problem) => problem.path === path),
-    ),
-    ...ofState,
+    ...withStateProblems(warnings, ofState),
     ...(file === undefined ? [] : encryptionWarnings(file)),
     ...unknownKeys(features),
     ...settingProblems,
@@ -217,10 +187,6 @@ function readConfig(
     onRejected?.(valid);
     throw new ConfigError(problems, stack, file);
   }
-  // Applications in TypeScript can read each of them.
-  const storedKeys = Object.keys(pulumi.runtime.allConfig()).flatMap(
-    (key) => /^apps:(.+)/.exec(key)?.[1] ?? [],
-  );
   return {
     settings: rememberValid(settings),
     upgrade: parseHeldVersions(process.env[upgradeVariable]),
@@ -235,16 +201,8 @@ function readConfig(
           },
         }),
         ...(settings.dns.provider && { dnsToken: config.requireSecret("dnsToken") }),
-        apps: Object.fromEntries(storedKeys.map((key) => [key, appsConfig.requireSecret(key)])),
         vault: Object.fromEntries(required.vault.map((key) => [key, config.requireSecret(key)])),
-        features: Object.fromEntries([
-          ...[
-            ...ofFeatures.map(({ key }) => key),
-            ...(required.backup ? backupSecretKeys : []),
-            ...(settings.smtp?.username === undefined ? [] : [smtpPasswordKey]),
-          ].map((key) => [key, config.requireSecret(key)] as const),
-          ...storedKeys.map((key) => [`apps:${key}`, appsConfig.requireSecret(key)] as const),
-        ]),
+        ...platformSecrets(settings),
       },
       config,
     ),

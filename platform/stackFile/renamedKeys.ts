@@ -30,7 +30,10 @@ function renamedText(errors: readonly Problem[], file: ParsedStackFile): string 
 /** The errors that a file shows without its encrypted values. */
 function errorsOf(file: ParsedStackFile): readonly Problem[] {
   const encrypted = encryptedPaths(file).map((path) => `${z.core.toDotPath(path)}.`);
-  return [...file.problems, ...validate(file.sections, file.features).problems].filter(
+  return [
+    ...file.problems,
+    ...validate(file.sections, file.features, { addedWorkers: file.program?.workers }).problems,
+  ].filter(
     ({ path, isWarning }) =>
       !isWarning && !encrypted.some((prefix) => `${path}.`.startsWith(prefix)),
   );

@@ -10,6 +10,7 @@ import { textFix } from "../../config/problems/fix";
 import type { Problem } from "../../config/problems/problem";
 import { projectDirectory } from "../../base/root";
 import type { Settings } from "../../config/sections/settings";
+import { StackFileError } from "./stackFile";
 import { sharedStackFile } from "./stackText";
 import { validate } from "../settings/validate";
 import { joinFileProblems } from "./renamedKeys";
@@ -41,11 +42,14 @@ export function parseSettings(
   judging: Judging = {},
 ): Settings {
   const file = sharedStackFile(text, features);
+  // The program has checked its settings itself, and its later workers are missing here.
+  if (file.program?.failure !== undefined) throw new StackFileError(file.program.failure);
   const { sections, findings, locate } = withFilesBeside(directory, file.sections);
   const deployed =
     features === undefined ? sections : withDeployedDatabases(sections, readState).sections;
   const { settings, problems, warnings } = validate(deployed, features, {
     readState,
+    addedWorkers: file.program?.workers,
     ...judging,
   });
   const encrypted = encryptedPaths(file).map((path) => z.core.toDotPath(path));

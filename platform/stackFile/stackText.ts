@@ -1,5 +1,6 @@
 import { visit } from "yaml";
 import { FixableError } from "../../base/fixableError";
+import { type ProgramFacts, programKey } from "../../config/file/programFacts";
 import { changedValueProblems, isUnquoted } from "./changedValues";
 import {
   configBytes,
@@ -101,9 +102,13 @@ export function parseStackFile(text: string, features?: Features): ParsedStackFi
   const config = Object.fromEntries(
     Object.entries(written).map(([key, value]) => [fullKey(key), value]),
   );
+  const program = parseSection(config[programKey]) as ProgramFacts | undefined;
+  const isSection = (key: string): boolean =>
+    key.startsWith(`${namespace}:`) &&
+    (program === undefined || [...program.sections, "policy"].includes(shortKey(key)));
   const sections = Object.fromEntries(
     Object.entries(config)
-      .filter(([key]) => key.startsWith(`${namespace}:`))
+      .filter(([key]) => isSection(key))
       .map(([key, value]) => [shortKey(key), parseSection(value)] as const)
       .filter(([key]) => !stackSchemaOf(features).secretKeys.includes(key)),
   );
@@ -113,6 +118,9 @@ export function parseStackFile(text: string, features?: Features): ParsedStackFi
     return ["config", writtenKeys.get(key) ?? key, ...below];
   };
   const file = { config, sections, features, text, yaml, documentPath };
+  const inClear = clearSecretProblems(config, sections["apps"], features);
+  // The other checks are about a text that an owner has typed.
+  if (program !== undefined) return { ...file, program, problems: inClear };
   const problems = [
     ...sizeProblems(file),
     ...topLevelProblems(root, yaml, features),
@@ -120,7 +128,7 @@ export function parseStackFile(text: string, features?: Features): ParsedStackFi
     ...namespaceProblems(written, yaml, features),
     ...emptyFeatureProblems(sections, features),
     ...changedValueProblems(file),
-    ...clearSecretProblems(config, sections["apps"], features),
+    ...inClear,
   ];
   return { ...file, problems };
 }

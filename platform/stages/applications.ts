@@ -1,38 +1,27 @@
 // @lazyImports
 import * as pulumi from "@pulumi/pulumi";
-import { projectDirectory } from "../../base/root";
+import { compositionOf } from "../../components/shared/run/composition";
 import { smtpPasswordKey } from "../../config/names/coreSecrets";
 import { fullKey } from "../../config/file/configKeys";
-import type { Secrets } from "../stackFile/load";
 import type { ResolvedApp } from "../apps/model/app";
 import { isExternal } from "../apps/model/external";
 import { featuresUsedBy } from "../plans/needs";
 import type { Settings } from "../../config/sections/settings";
 import { App, type AppArgs } from "../apps/components/app";
 import { backUpExports } from "../apps/components/exportBackups";
-import { guardApps } from "../apps/components/guard";
 import { type RegistryCredentials, registryCredentials } from "../apps/components/registry";
 import type { EnabledFeatures } from "../plans/components/createFeatures";
-import { withHelmValues } from "../../components/shared/helm/charts";
 import { homeAccess } from "../homeAccess/components/homeAccess";
-import { allDeclared } from "../../components/shared/routing/declarations";
-import { type CustomContext, runCustom } from "./custom";
-import type { Foundation, Services } from "./services";
-import type { Stack } from "./load";
+import type { PlatformSecrets } from "../settings/secrets";
+import type { CustomContext } from "./custom";
+import type { Services, Stack } from "./services";
 
-/** What the applications add to the stack outputs. */
-export interface Applications {
-  /** By the name of each application of the stack file. */
-  readonly urls: Readonly<Record<string, readonly string[]>>;
-  readonly registryPassword: pulumi.Output<string> | undefined;
-  /** The result of `custom/index.ts`. */
-  readonly custom: unknown;
-}
+/** What an owner's code can add to the applications of the settings. */
+export type Applications = Pick<CustomContext, "inCluster" | "createApp">;
 
-/** Creates the applications of the stack file, and runs `custom/index.ts`, which can add others. */
+/** Creates the applications of the settings. */
 export function createApplications(
-  { settings, secrets, cluster, providers }: Stack,
-  { takeBackups }: Foundation,
+  { settings, secrets, cluster }: Stack,
   { vault, features, featureSecrets, backupServer }: Services,
 ): Applications {
   const { name } = settings.cluster;
@@ -64,34 +53,17 @@ export function createApplications(
     );
   const apps = settings.apps.map((entry) => ({ entry, app: createApp(entry) }));
 
-  // The owner's code can install a chart of the catalogue, as `createGpuStack` does. Only later resources inherit
-  // this transformation: the components have their own.
-  pulumi.runtime.registerStackTransformation(withHelmValues(settings.helmValues));
+  const appUrls = Object.fromEntries(apps.map(({ entry, app }) => [entry.name, app.urls]));
+  Object.assign(compositionOf(settings).outputs, { appUrls, registryPassword: registry?.password });
+
   // The owner's code creates the pods of these applications, so it waits for them.
   const withoutPods = apps.filter(({ entry }) => isExternal(entry)).map(({ app }) => app);
-  const custom = runCustom(projectDirectory(), {
-    settings,
-    cluster,
-    inCluster: afterVaultAnd([...features.components, ...withoutPods]),
-    providers,
-    createApp,
-  });
-
-  // These wait until that code has declared all its applications.
-  guardApps(settings, custom, takeBackups);
-  // `guardApps` reports a failure of the owner's code.
-  allDeclared(settings).then(
-    () => cluster.auth.keys.warnOfUnusedNumbers(),
-    () => undefined,
-  );
-
-  const urls = Object.fromEntries(apps.map(({ entry, app }) => [entry.name, app.urls]));
-  return { urls, registryPassword: registry?.password, custom };
+  return { inCluster: afterVaultAnd([...features.components, ...withoutPods]), createApp };
 }
 
 /** The values of `{config: <key>}`, by key. */
 function configSecretsOf(
-  secrets: Secrets,
+  secrets: PlatformSecrets,
   registry: RegistryCredentials | undefined,
 ): NonNullable<AppArgs["configSecrets"]> {
   const smtpPassword = secrets.features[smtpPasswordKey];

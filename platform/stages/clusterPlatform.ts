@@ -1,5 +1,7 @@
+// @lazyImports
 import * as pulumi from "@pulumi/pulumi";
 import type { JsonObject } from "../../base/json";
+import { HybridCluster } from "../../components/hybridCluster";
 import type { ClusterPlatform } from "../../components/shared/run/platform";
 import { ConfigError, formatProblem } from "../../config/problems/configError";
 import { warn } from "../../config/problems/wording";
@@ -11,10 +13,14 @@ import { guardAppData } from "../apps/components/guard";
 import { volumeProblems } from "../apps/deployed/changes";
 import { unstatedAccess } from "../apps/deployed/unstatedAccess";
 import { allowancesOf } from "../apps/model/allowances";
-import { featureListOf } from "../apps/model/inCode";
+import { featureListOf, loadedFeatures } from "../apps/model/inCode";
+import { appsIn } from "../apps/model/resolved";
 import { backupKeyProblems } from "../backups/components/keyRotation";
+import { prerequisitesOf } from "../plans/components/createFeatures";
+import type { Features } from "../plans/feature";
 import { platformWith } from "../settings/validate";
 import { closedAppAccessWarnings } from "../../migrations/platform/openAccess";
+import { firstFeaturesOf } from "./services";
 
 async function rejectDataLoss(settings: Settings, resources: JsonObject): Promise<void> {
   // `guardApps` prints the details, but may hold back only the applications.
@@ -37,9 +43,17 @@ const changeWarnings = (settings: Settings, resources: JsonObject): readonly str
   ),
 ];
 
-/** What a HybridCluster gets from the platform, if its settings or its state have applications or features. */
-export const clusterPlatform: ClusterPlatform = {
-  validation: (validated) => platformWith(validated && featureListOf(validated)),
+/**
+ * What a HybridCluster gets from the platform, if its settings or its state have applications or features.
+ *
+ * @param features those that settings in code can have
+ */
+export const clusterPlatform = (features: Features): ClusterPlatform => ({
+  validation: (validated) =>
+    platformWith(validated ? featureListOf(validated) : (loadedFeatures().list ??= features)),
+  prerequisites: (cluster) =>
+    cluster instanceof HybridCluster ? prerequisitesOf(firstFeaturesOf(cluster)) : [],
+  placedApps: appsIn,
   allowances: allowancesOf,
   unstatedAccess: (settings) => unstatedAccess(completeAppsOf(settings)),
   changeWarnings,
@@ -48,4 +62,4 @@ export const clusterPlatform: ClusterPlatform = {
   guardNodeUpdate,
   dumpErrorsAtStart,
   dumpErrors,
-};
+});

@@ -1,5 +1,4 @@
 // @lazyImports
-import { HybridCluster } from "../../components/hybridCluster";
 import { guardChanges } from "../../components/hybridCluster/guards/changeGuard";
 import { requireCheckpoints } from "../../components/shared/run/checkpoints";
 import { requireMigratedState } from "../../components/shared/run/migration";
@@ -8,7 +7,6 @@ import {
   type VendorProviders,
   vendorProviders,
 } from "../../components/talosNode/machines/vendorProviders";
-import type { FixedSettings } from "../../config/deployed/changes/fixedSettings";
 import { refuse } from "../../config/problems/refusal";
 import { reportVolumeProblems } from "../apps/components/guard";
 import type { Features } from "../plans/feature";
@@ -18,22 +16,15 @@ import { clusterPlatform } from "./clusterPlatform";
 /** The stack file, and what the program creates from it before the cluster. */
 export interface LoadedStack extends LoadedConfig {
   readonly providers: VendorProviders;
-  /** The stack output of that name. */
-  readonly fixedSettings: Promise<FixedSettings>;
-}
-
-/** The same, with the cluster. */
-export interface Stack extends LoadedStack {
-  readonly cluster: HybridCluster;
 }
 
 /** Loads and validates the stack file, starts the guard of changes, and creates the vendors' providers. */
 export function loadStack(features: Features): LoadedStack {
-  providePlatform(() => clusterPlatform);
+  providePlatform(() => clusterPlatform(features));
   requireCheckpoints();
   requireMigratedState();
   const config = loadConfig(reportVolumeProblems, features);
   // Before the first resource, which waits for it.
-  const fixedSettings = guardChanges(config.settings, config.upgrade).catch(refuse);
-  return { ...config, fixedSettings, providers: vendorProviders(config.settings, config.secrets) };
+  void guardChanges(config.settings, config.upgrade).catch(refuse);
+  return { ...config, providers: vendorProviders(config.settings, config.secrets) };
 }

@@ -2,9 +2,14 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { GaleraDns } from "../../components/galeraDns";
 import { inferenceNamespace } from "../../components/gpuInference/names";
+import type { HybridCluster } from "../../components/hybridCluster";
+import { ofCluster } from "../../components/shared/run/ofCluster";
 import { Vault } from "../../components/vault";
+import { requiredSecrets } from "../../config/model/cluster/neededSecrets";
 import { coreLoginOf } from "../../config/model/plans/coreLogin";
-import { watchForBackups } from "../backups/components/beforeUpdates";
+import { type BackupSecretKey, backupSecretKeys } from "../../config/names/coreSecrets";
+import { orRefuse } from "../../config/problems/refusal";
+import type { Settings } from "../../config/sections/settings";
 import { claimBackups } from "../backups/components/claims/claimBackups";
 import { repositoryKey } from "../backups/components/key";
 import { objectBackups } from "../backups/components/objects";
@@ -15,19 +20,26 @@ import {
   createFeatures,
   createFirstFeatures,
   type EnabledFeatures,
-  prerequisitesOf,
 } from "../plans/components/createFeatures";
-import type { Stack } from "./load";
-import { markCluster } from "./stackMark";
+import { platformSecrets, type PlatformSecrets } from "../settings/secrets";
 import { createLoginJob } from "./vaultLogin";
 
-/** What the platform creates before DNS, Vault and inference. */
-export interface Foundation {
-  readonly firstFeatures: ReturnType<typeof createFirstFeatures>;
-  /** What a component with an operator waits for. Admission checks the operator's objects until its policies skip them. */
-  readonly prerequisites: readonly pulumi.Resource[];
-  /** Runs before an application changes. */
-  readonly takeBackups: () => Promise<void>;
+/** A cluster with the secrets of its platform. */
+export interface Stack {
+  readonly settings: Settings;
+  readonly cluster: HybridCluster;
+  readonly secrets: PlatformSecrets;
+  /** Set if the settings name a bucket. */
+  readonly bucketKeys: Readonly<Record<BackupSecretKey, pulumi.Output<string>>> | undefined;
+}
+
+/** @throws ConfigError if a secret is missing */
+export function stackOf(cluster: HybridCluster): Stack {
+  const { settings } = cluster;
+  const bucketKeys = requiredSecrets(settings).backup
+    ? cluster.secrets(backupSecretKeys)
+    : undefined;
+  return { settings, cluster, bucketKeys, secrets: platformSecrets(settings, bucketKeys) };
 }
 
 /** What the platform creates between Vault and the applications. */
@@ -48,20 +60,18 @@ const featureArgsOf = ({ settings, secrets, cluster: { auth } }: Stack) => ({
   keys: auth.keys,
 });
 
-/** Marks the cluster as that of this stack, and creates the features that precede all services, such as admission. */
-export function createFoundation(stack: Stack): Foundation {
-  const { settings, cluster } = stack;
-  const inCluster = { provider: cluster.kubernetes, dependsOn: [...cluster.platform] };
-  markCluster(`${settings.cluster.name}-mark`, { ...inCluster, parent: cluster });
-  const takeBackups = watchForBackups(settings);
-  const firstFeatures = createFirstFeatures(featureArgsOf(stack), inCluster);
-  return { firstFeatures, prerequisites: prerequisitesOf(firstFeatures), takeBackups };
-}
+const created = ofCluster((): { first?: ReturnType<typeof createFirstFeatures> } => ({}));
+
+/** The features that precede all services, such as admission. The first component that needs them creates them. */
+export const firstFeaturesOf = (cluster: HybridCluster): ReturnType<typeof createFirstFeatures> =>
+  (created(cluster.settings).first ??= createFirstFeatures(
+    featureArgsOf(orRefuse(() => stackOf(cluster))),
+    { provider: cluster.kubernetes, dependsOn: [...cluster.platform] },
+  ));
 
 /** Creates the backups of volumes, the other features, and the login of Vault. */
 export function createServices(
   stack: Stack,
-  { firstFeatures }: Foundation,
   { dns, vault }: { readonly dns: GaleraDns | undefined; readonly vault: Vault },
 ): Services {
   const { settings, cluster } = stack;
@@ -71,7 +81,7 @@ export function createServices(
   const features = createFeatures(
     { ...featureArgsOf(stack), vault, namespaceOwners: { dns } },
     { provider, dependsOn: cluster.platform },
-    firstFeatures,
+    firstFeaturesOf(cluster),
   );
   const featureSecrets = features.components.flatMap(({ sharedSecrets }) => sharedSecrets);
   createLoginJob(`${settings.cluster.name}-vault-login`, settings, featureSecrets, {
@@ -85,10 +95,9 @@ export function createServices(
 }
 
 /** Creates the backup server, and the backups of marked claims and of Kubernetes objects. */
-function createBackups({ settings, secrets, cluster }: Stack): BackupServer | undefined {
+function createBackups({ settings, bucketKeys, cluster }: Stack): BackupServer | undefined {
   const { keys, appBackupPassword: oldPassword } = cluster.auth;
   const { appBackups: bucket } = settings;
-  const { backup: bucketKeys } = secrets;
   const server =
     bucket &&
     bucketKeys &&

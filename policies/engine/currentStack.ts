@@ -2,6 +2,8 @@ import type { PatchedField } from "../../config/model/nodes/ownedFields";
 import type { StateResource } from "../../base/pulumi/state";
 
 interface CurrentStack {
+  /** Set once a HybridCluster with its settings in code has registered. */
+  readonly isInCode?: true;
   /** `hybrid:nodes`, as written. */
   readonly statedNodes?: unknown;
   /** The fields of `hybrid:talosPatches` that a key of the stack file owns. */

@@ -1,6 +1,9 @@
 import type { Policies, PolicyPackConfig, ResourceValidationArgs } from "@pulumi/policy";
 import { resourceType } from "../../base/pulumi/resourceTypes";
 import { isRecord, valueAt } from "../../base/values";
+import type { PatchedField } from "../../config/model/nodes/ownedFields";
+import { currentStack, setCurrentStack } from "./currentStack";
+import { enableFeatures } from "./enabledFeatures";
 import { rulesConfiguration } from "./stackConfiguration";
 import { known } from "./unknown";
 
@@ -19,6 +22,13 @@ export function noteShape({ type, props }: ResourceValidationArgs): void {
   ofProgram = rulesConfiguration(
     Object.fromEntries(sections.map(([key, value]) => [`hybrid:${key}`, JSON.stringify(value)])),
   );
+  setCurrentStack({
+    ...currentStack(),
+    isInCode: true,
+    statedNodes: shape["nodes"],
+    patchedFields: () => (shape["patchedFields"] ?? []) as readonly PatchedField[],
+  });
+  enableFeatures(isRecord(shape["features"]) ? shape["features"] : {});
 }
 
 /** The settings of a rule that follow from that cluster. */

@@ -1,4 +1,5 @@
 import type { Policies, PolicyPackConfig } from "@pulumi/policy";
+import { type ProgramFacts, programKey } from "../../config/file/programFacts";
 import { withFeatureKeys } from "../../platform/apps/model/featureKeys";
 import { appsIn } from "../../platform/apps/model/resolved";
 import { cleanForm } from "../../config/sections/values/cleanForm";
@@ -10,10 +11,10 @@ import { stackSchemaOf } from "../../platform/settings/schema";
 import { portText, publicPortsOf } from "../../config/model/network/ports";
 import { findingNames } from "../../config/problems/findingNames";
 import { policySchema } from "../../config/sections/policy";
-import { parseSection } from "../../config/file/configKeys";
+import { parseSection, fullKey } from "../../config/file/configKeys";
 import { withoutRemovedKeys } from "../../migrations/stackFile/removedKeys";
 import { clusterPorts } from "../read/firewalls";
-import type { DeclaredFeature } from "./enabledFeatures";
+import { type DeclaredFeature, declaredFeature } from "./enabledFeatures";
 import { shortKeys } from "./stackFileLine";
 import { topologySettings } from "./topologySettings";
 import { noteUnknownRules } from "./unknownSettings";
@@ -147,12 +148,17 @@ export function declaredFeatures(
   );
   return new Map(
     enabledFeatures(cleanForm(sections, written) as Section, features).map((enabled) => {
-      const { schema, charts, privileges = {} } = enabled.feature;
-      const own = schema.safeParse(enabled.written).data;
-      const isUnused = own !== undefined && enabled.feature.usesCharts?.(own) === false;
-      return [enabled.key, { charts: isUnused ? [] : charts, privileges, own }];
+      const own = enabled.feature.schema.safeParse(enabled.written).data;
+      return [enabled.key, declaredFeature(enabled.feature, own)];
     }),
   );
+}
+
+/** The lab has the settings of a program in its configuration. The pack takes them from the cluster, as in a deployment. */
+export function asDeployed(config: Config): Config {
+  const { sections = [] } = (parseSection(config[programKey]) ?? {}) as Partial<ProgramFacts>;
+  const keys = sections.map(fullKey);
+  return Object.fromEntries(Object.entries(config).filter(([key]) => !keys.includes(key)));
 }
 
 /** The initial settings of the pack. Settings of a `--policy-pack-config` override them. */

@@ -1,5 +1,6 @@
 import { Document, visit } from "yaml";
 import { isRecord } from "../../base/values";
+import { programKey } from "../../config/file/programFacts";
 import { storedSecretKeys } from "../../platform/apps/model/storedSecrets";
 import { withoutDeployment } from "../../config/checks/common/judgeFindings";
 import { dummySetting } from "../../platform/stackFile/encryptedSettings";
@@ -87,12 +88,13 @@ export function dummyStackFile(
   features?: Features,
   validated?: Settings,
 ): string {
-  const { config, sections } = sharedStackFile(text, features);
+  const { config, sections, program } = sharedStackFile(text, features);
+  const options = { ...withoutDeployment, addedWorkers: program?.workers };
   const enabled = enabledFeatures(sections, features);
   // A plan can name a bucket, whose keys are secrets of the core.
   const planned =
     validated ??
-    (enabled.length === 0 ? undefined : validate(sections, features, withoutDeployment).settings) ??
+    (enabled.length === 0 ? undefined : validate(sections, features, options).settings) ??
     validParts(stackSchemaOf(features).core, coreSections(sections));
   const ofApps = storedSecretKeys(planned).map((key) => `apps:${key}`);
   const settings = Object.entries(config as YamlMap);
@@ -105,6 +107,15 @@ export function dummyStackFile(
       ...dummiesOf(neededSecrets(enabled)),
     },
   });
+}
+
+/** The configuration as a deployment has it: the settings of a program are in that program alone. */
+export function withoutProgramSettings(text: string): string {
+  if (!text.includes(programKey)) return text;
+  const { config, program, yaml } = parseStackFile(text);
+  const ofProgram = [programKey, ...(program?.sections ?? []).map(fullKey)];
+  const stored = Object.entries(config).filter(([key]) => !ofProgram.includes(key));
+  return stackFileYaml({ ...(yaml.document.toJS() as object), config: Object.fromEntries(stored) });
 }
 
 /** Keys of secrets that are not encrypted in a stack file. */

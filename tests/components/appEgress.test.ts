@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { declarationsOf } from "../../components/shared/routing/declarations";
 import { App } from "../../platform/apps/components/app";
 import { guardApps } from "../../platform/apps/components/guard";
 import {
@@ -39,7 +40,8 @@ async function cluster(apps: readonly AppInput[], more: object = {}, ownCode?: O
   const recorded = await record((opts) => {
     const backupServer = backupServerFor(settings, opts);
     for (const app of settings.apps) new App(app.name, { app, settings, backupServer }, opts);
-    guardApps(settings, ownCode?.(settings, opts));
+    guardApps(settings);
+    declarationsOf(settings).ownCode = ownCode?.(settings, opts);
   });
   const of = (kind: string): readonly JsonObject[] =>
     recorded.flatMap(({ type, inputs }) => (type.endsWith(kind) ? [inputs as JsonObject] : []));

@@ -49,7 +49,8 @@ async function deploy(apps: readonly AppInput[], ownCode?: OwnCode, password = "
       );
       sharedGateway("n", { cluster: { settings, network, nodes } });
       for (const app of settings.apps) new App(app.name, { app, settings, configSecrets }, opts);
-      guardApps(settings, ownCode?.(settings, opts));
+      guardApps(settings);
+      declarationsOf(settings).ownCode = ownCode?.(settings, opts);
     },
     { outputs: () => ({ result: "random" }) },
   );

@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { homeLines, recordLines } from "../../cli/deploy/preview/records";
 import { renderedFiles } from "../../cli/deploy/render/renderedFiles";
+import { failureImpactSummary } from "../../config/model/cluster/failureImpact";
 import { App } from "../../platform/apps/components/app";
 import { declarationsOf } from "../../components/shared/routing/declarations";
 import { declareInCode } from "../../platform/apps/components/fromTypeScript";
@@ -12,7 +13,6 @@ import type { AppInput } from "../../platform/apps/section";
 import { type Json, objectsAt, valueAt } from "../../base/json";
 import { accessWarnings } from "../../platform/apps/deployed/changes";
 import { completeAppIn } from "../../platform/apps/model/apps";
-import { failureImpactSummary } from "../../platform/settings/failureImpact";
 import type { Settings } from "../../config/sections/settings";
 import { validate } from "../../platform/settings/validate";
 import { features } from "../../platform/features";
@@ -232,9 +232,9 @@ describe("in TypeScript", () => {
     const recorded = await record((opts) => {
       homeAccess("home", settings, opts);
       new App("db", { app: db, settings }, opts);
-      guardApps(
-        settings,
-        new Promise(setImmediate).then(() => create(settings, opts)),
+      guardApps(settings);
+      declarationsOf(settings).ownCode = new Promise(setImmediate).then(() =>
+        create(settings, opts),
       );
     });
     const files = recorded.filter(({ type }) => type.endsWith(":ConfigMap"));

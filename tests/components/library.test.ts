@@ -180,7 +180,6 @@ it.each<[string, () => unknown, RegExp]>([
     () => [clusterOf(), clusterOf({ nodes: [{ ...node, name: "other" }] })],
     /expected a new cluster, got one-vps/,
   ],
-  ["a feature", () => clusterOf({ postgres: {} }), /settings\.postgres: belongs to a feature/],
   ["a policy", () => clusterOf({ policy: {} }), /settings\.policy: .*\n.*hybrid:policy/],
   [
     "missing secrets",

@@ -1,10 +1,9 @@
-import path from "node:path";
 import { z } from "zod";
 import { backupFolder } from "../../../config/model/backups/destination";
 import { backupSchema } from "../../../config/sections/backup";
 import type { BucketSettings } from "../../../config/sections/bucket";
 import { withFilesBeside } from "../../../config/file/filesBeside";
-import { readParsedStack, sharedStackFileAt } from "../../../platform/stackFile/stackFile";
+import { readParsedStack } from "../../../platform/stackFile/stackFile";
 import { fullKey } from "../../../config/file/configKeys";
 import { stackNames } from "../../../base/pulumi/stackNames";
 import { valueAt } from "../../../base/values";
@@ -12,13 +11,10 @@ import { BackupError } from "../../stack/bucket/backupError";
 import type { KeyedFolder } from "../../stack/bucket/bucket";
 import type { StackContext } from "../../stack/context";
 import { saltOfStackFile } from "../../stack/passphrase";
-import { stackFileOf } from "../../stack/project/pulumiFiles";
+import { readStack } from "../../stack/readStack";
 import { passphrasesOf, matchingPassphrase } from "./authentication";
 
 type BucketSource = Pick<StackContext, "directory" | "stack" | "secrets">;
-
-const fileOf = (directory: string, stack: string): string =>
-  path.join(directory, stackFileOf(directory, stack));
 
 /** Whether a stack file has `hybrid:backup`. @param unread gets the error of a file that cannot be read */
 export function hasBucket(
@@ -27,7 +23,7 @@ export function hasBucket(
   unread?: (error: unknown) => void,
 ): boolean {
   try {
-    return (sharedStackFileAt(fileOf(directory, stack)).sections["backup"] ?? null) !== null;
+    return (readStack(directory, stack).sections["backup"] ?? null) !== null;
   } catch (error) {
     unread?.(error);
     return false;
@@ -44,7 +40,7 @@ const plainSections = z.object({ backup: backupSchema, cluster: z.object({ name:
 
 /** A fault in another section must not prevent the backup of the state. */
 async function folderOf(directory: string, stack: string): Promise<BucketSettings | undefined> {
-  const { backup, cluster } = sharedStackFileAt(fileOf(directory, stack)).sections;
+  const { backup, cluster } = readStack(directory, stack).sections;
   const { sections, locate } = withFilesBeside(directory, { backup, cluster });
   const plain = locate([]).length === 0 ? plainSections.safeParse(sections).data : undefined;
   return backupFolder(

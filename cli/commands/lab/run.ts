@@ -1,8 +1,8 @@
-import { readStackFile } from "../../../platform/stackFile/stackFile";
 import { refuseSeveral } from "../../base/command/exitCodes";
 import { startLabProgram } from "../../base/lab/labProgram";
 import { requireLinux } from "../../base/lab/linux";
 import type { Invocation } from "../../stack/command";
+import { readStack } from "../../stack/readStack";
 import { labStack, selectStack } from "../../stack/selectStack";
 
 interface Options {
@@ -16,7 +16,7 @@ export function labFile(directory: string, options: Omit<Options, "verbose">): s
   refuseSeveral({ file: options.file, stack: options.stack });
   if (options.file !== undefined) return options.file;
   const stack = selectStack(directory, options.stack);
-  readStackFile(directory, stack);
+  readStack(directory, stack);
   return stack === labStack ? undefined : `Pulumi.${stack}.yaml`;
 }
 

@@ -1,5 +1,5 @@
+import type { Failure, FailureImpact } from "../../../config/model/cluster/failureImpact";
 import type { App } from "../../../platform/apps/model/apps";
-import type { Failure, FailureImpact } from "../../../platform/settings/failureImpact";
 import { isHomeOnly } from "../../../config/model/network/appAccess";
 import { valueAt } from "../../../base/values";
 import type { Settings } from "../../../config/sections/settings";

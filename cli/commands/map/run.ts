@@ -2,10 +2,10 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { FixableError } from "../../../base/fixableError";
 import { messageOf } from "../../../base/messageOf";
-import { readStackFile } from "../../../platform/stackFile/stackFile";
 import { refuseSeveral, UsageError } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";
 import type { StackContext } from "../../stack/context";
+import { readStack } from "../../stack/readStack";
 import { mayBeDeployed } from "../../stack/selectStack";
 import { namedVersions } from "../../stack/state/clusterVersions";
 import type { ClusterMap } from "./model";
@@ -43,7 +43,7 @@ async function mapOf(context: Invocation<Options>): Promise<ClusterMap> {
     process.env["KUBECONFIG"] = options.kubeconfig;
     return clusterMap(settings, await readCluster(context.cluster));
   }
-  if (!mayBeDeployed(readStackFile(directory, stack))) return clusterMap(settings);
+  if (!mayBeDeployed(readStack(directory, stack).text)) return clusterMap(settings);
   if (options.offline) return clusterMap(settings, undefined, versionNotes(context));
   terminal.note("reading the cluster; --offline skips it …");
   try {

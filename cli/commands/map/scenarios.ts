@@ -2,9 +2,10 @@ import {
   type Failure,
   type FailureImpact,
   failureImpact,
-} from "../../../platform/settings/failureImpact";
+} from "../../../config/model/cluster/failureImpact";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import type { NodeSettings, Site } from "../../../config/sections/settings";
+import { appsIn } from "../../../platform/apps/model/resolved";
 import { plural } from "../../base/terminal/amounts";
 import { type ClusterMap, isNameServer, quorumServices } from "./model";
 import { type WorkloadOutcome, outcomesOf } from "./outcomes";
@@ -107,7 +108,7 @@ export function scenariosOf(map: ClusterMap): readonly Scenario[] {
   const absent = nodes.filter(({ problem }) => problem !== undefined).map(({ name }) => name);
   const scenario = (id: string, subject: string, own: Failure, note?: string): Scenario => {
     const failure = { ...own, nodes: [...new Set([...absent, ...(own.nodes ?? [])])] };
-    const impact = failureImpact(settings, failure);
+    const impact = failureImpact(settings, failure, appsIn(settings));
     const workloads = outcomesOf(map, failure, impact);
     return { id, subject, failure, services: servicesOf(map, impact, workloads), workloads, note };
   };

@@ -9,12 +9,15 @@ import { type Json, objectAt } from "../../../base/json";
 import { factsVariable, parseFacts } from "../../../config/run/runFacts";
 import { refuseMisreadValues } from "../../../platform/stackFile/rewriteGuard";
 import type { Settings } from "../../../config/sections/settings";
-import { readStackFile } from "../../../platform/stackFile/stackFile";
 import { sharedStackFile } from "../../../platform/stackFile/stackText";
 import { parseSection } from "../../../config/file/configKeys";
 import { features } from "../../../platform/features";
 import { policyKey } from "../../../policies/engine/stackFileLine";
-import { dummyStackFile, refuseSecretsInClear } from "../../../simulation/engine/dummyStack";
+import {
+  dummyStackFile,
+  refuseSecretsInClear,
+  withoutProgramSettings,
+} from "../../../simulation/engine/dummyStack";
 import { offlinePreviewVariable } from "../../../config/run/simulatedRun";
 import { offlineEnvironment } from "../../../simulation/engine/offlineEnvironment";
 import { hostPlugins } from "../../../simulation/plugins/host";
@@ -31,6 +34,8 @@ import { readEvents } from "../../deploy/preview/events";
 import { previewReport } from "../../deploy/preview/report";
 import { guardPlan } from "../../deploy/up/guard";
 import type { StackContext } from "../../stack/context";
+import { readStack } from "../../stack/readStack";
+import { packOf } from "../../stack/state/runEngine";
 import { checkBeforePreview } from "./checks";
 import { offlineStackSalt } from "./offlineStack";
 import { serveRenderers } from "./renderers";
@@ -79,13 +84,19 @@ async function runPreview(
 ): Promise<number> {
   const { directory: root, stack, interruption, terminal, pulumi, progress } = context;
   interruption.throwIfAborted();
-  const command = ["preview", ...args, "--policy-pack", path.join(root, "policies"), ...options];
+  const command = [
+    "preview",
+    ...args,
+    "--policy-pack",
+    path.resolve(root, packOf(root)),
+    ...options,
+  ];
   using installer = await serveRenderers(context);
   const env = { ...givenEnv, [installerVariable]: String(installer.port) };
   const engine = pulumi.with({ env, interrupts: "program" });
   if (options.some((option) => outputOptions.includes(option)))
     return (await engine.with({ stdio: ["ignore", "inherit", "inherit"] }).run(command)).code;
-  const file = sharedStackFile(readStackFile(root, path.basename(stack)), features);
+  const file = sharedStackFile(readStack(root, path.basename(stack)).text, features);
   const { config, problems } = file;
   const policy = parseSection(config[policyKey]) as Json | undefined;
   // Standard output has only the result.
@@ -155,9 +166,10 @@ export async function previewRunningStack(
 ): Promise<number> {
   const { directory: root, terminal, state } = context;
   const stack = path.basename(context.stack);
-  const written = readStackFile(root, stack);
+  const { text: written, program } = readStack(root, stack);
   // The engine writes a stack file that has no salt. The program prints the warnings.
-  refuseMisreadValues(path.join(root, `Pulumi.${stack}.yaml`), stack, () => undefined, features);
+  if (program === undefined)
+    refuseMisreadValues(path.join(root, `Pulumi.${stack}.yaml`), stack, () => undefined, features);
   const settings = await checkBeforePreview(
     decryptSettings(root, stack, written, features),
     { stack, terminal },
@@ -178,7 +190,7 @@ export async function offlinePreview(
   summaryFile?: string,
 ): Promise<number> {
   const { directory: root, stack, terminal } = context;
-  const written = readStackFile(root, stack);
+  const written = readStack(root, stack).text;
   // The preview itself gets a copy with dummies, in which all values are written anew.
   checkWithEngine(stack, written);
   const text = decryptSettings(root, stack, written, features);
@@ -203,7 +215,7 @@ export async function offlinePreview(
 
   const configFile = path.join(work, `${stack}.config.yaml`);
   const salt = await offlineStackSalt(context, directories);
-  replaceFile(configFile, dummyStackFile(text, salt, features, settings));
+  replaceFile(configFile, withoutProgramSettings(dummyStackFile(text, salt, features, settings)));
   const code = await runPreview(context, options, settings, {
     args: ["--config-file", configFile],
     env,

@@ -3,16 +3,16 @@ import path from "node:path";
 import { snapshotCommands } from "../../../components/talosNode/machines/snapshotCommands";
 import { checkWithEngine } from "../../../platform/stackFile/engineParser";
 import { hasSite } from "../../../config/model/nodes/topology";
-import { readStackFile } from "../../../platform/stackFile/stackFile";
 import { validateMachineConfigs } from "../../deploy/render/machineConfigs";
 import { renderedFiles } from "../../deploy/render/renderedFiles";
 import type { Invocation } from "../../stack/command";
+import { readStack } from "../../stack/readStack";
 import { mayBeDeployed } from "../../stack/selectStack";
 import { plannedSettings } from "../../stack/state/clusterVersions";
 
 export async function run(invocation: Invocation): Promise<number> {
   const { directory, stack, terminal } = invocation;
-  const stackFile = readStackFile(directory, stack);
+  const stackFile = readStack(directory, stack).text;
   checkWithEngine(stack, stackFile);
   const settings = mayBeDeployed(stackFile)
     ? await plannedSettings(invocation)

@@ -1,10 +1,10 @@
 import { backupSchema } from "../../../config/sections/backup";
-import { readParsedStack } from "../../../platform/stackFile/stackFile";
 import { valueAt } from "../../../base/values";
 import type { SheetAccess } from "../../backups/sheet/access";
 import { recordSheet } from "../../backups/sheet/record";
 import { UsageError } from "../../base/command/exitCodes";
 import { indented } from "../../deploy/up/context";
+import { readStack } from "../../stack/readStack";
 import { openStack, type RestoreInvocation } from "./context";
 import { applyEdits, editLines } from "./stackEdits";
 
@@ -22,7 +22,7 @@ export async function adoptAccess(
       "copy the backups to a place that hybrid:backup accepts, and name it on the sheet",
     );
   }
-  const { sections } = readParsedStack(directory, stack);
+  const { sections } = readStack(directory, stack);
   const removed = ["caFile", ...("ca" in settings && settings["ca"] === undefined ? ["ca"] : [])];
   const changes = [
     ...removed

@@ -6,7 +6,6 @@ import { isOwnMachine, majorityOf, topologyOf } from "../../../config/model/node
 import { formatValue } from "../../../config/problems/problem";
 import type { ExportedState } from "../../../base/pulumi/state";
 import { resourceType } from "../../../base/pulumi/resourceTypes";
-import { readParsedStack } from "../../../platform/stackFile/stackFile";
 import { keptOwnerId } from "../../../config/deployed/state/dnsOwner";
 import { features } from "../../../platform/features";
 import { readJournal } from "../../backups/loss/journal";
@@ -16,6 +15,7 @@ import { UsageError } from "../../base/command/exitCodes";
 import { addressTowards, isAdmitted, refusalText } from "../../deploy/adminAddress/diagnosis";
 import { recoverAccess, silentServers } from "../../deploy/adminAddress/recover";
 import { runsTalos } from "../../deploy/nodes/liveness";
+import { readStack } from "../../stack/readStack";
 import { refuseDuringDestruction } from "../../stack/state/destruction";
 import { without } from "../../deploy/removal/stateEdits";
 import { canAsk } from "../../deploy/up/context";
@@ -99,7 +99,7 @@ export function impliedChanges(
   silent: readonly string[],
 ): readonly Change[] {
   if (verdict.isNewCluster) {
-    const { sections } = readParsedStack(directory, stack, features);
+    const { sections } = readStack(directory, stack, features);
     const readState = (): readonly JsonObject[] => resources as unknown as readonly JsonObject[];
     const { problems } = withDeployedDatabases(sections, readState);
     return [

@@ -108,7 +108,7 @@ export async function execute(
   announce("pulumi up …");
   // The code may have changed since the plan, and a continued upgrade has not previewed it.
   const findings = await previewFindings(context, false);
-  const scope = findings.length > 0 ? versionTargets(context) : policyPack;
+  const scope = findings.length > 0 ? versionTargets(context) : policyPack(context);
   // They can have all instances, and a reboot without a cordon loses no commit.
   await prepareNodes(context, rebootedLast, "recovery");
   const options = findings.length > 0 ? onlyNodes : wholeStack;

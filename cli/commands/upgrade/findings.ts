@@ -43,7 +43,7 @@ export async function previewFindings(
   context: NodeContext,
   isShown: boolean,
 ): Promise<readonly string[]> {
-  const args = ["preview", "--suppress-outputs", "--suppress-progress", ...policyPack];
+  const args = ["preview", "--suppress-outputs", "--suppress-progress", ...policyPack(context)];
   const facts = await previewFacts(context, args, { ...wholeStack, isShown });
   return [...new Set(facts.flatMap(({ finding }) => finding ?? []))];
 }

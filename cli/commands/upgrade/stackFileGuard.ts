@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { withFilesBeside } from "../../../config/file/filesBeside";
-import { readParsedStack } from "../../../platform/stackFile/stackFile";
+import { readStack } from "../../stack/readStack";
 
 /**
  * Each Pulumi run of an upgrade reads the stack file again, without a question or the version guard.
@@ -8,7 +8,7 @@ import { readParsedStack } from "../../../platform/stackFile/stackFile";
  * @returns a function that throws if the settings have changed since this call
  */
 export function guardStackFile(root: string, stack: string): () => void {
-  const read = (): unknown => withFilesBeside(root, readParsedStack(root, stack).sections).sections;
+  const read = (): unknown => withFilesBeside(root, readStack(root, stack).sections).sections;
   const planned = read();
   return () => {
     if (isDeepStrictEqual(read(), planned)) return;

@@ -30,7 +30,7 @@ export function machineIdentity(context: NodeContext, node: DeployedNode): strin
  * needs no Kubernetes API, which the program may reach through this very node.
  */
 export function pulumiOptions(
-  { settings }: NodeContext,
+  { settings, directory }: NodeContext,
   node: DeployedNode,
   replaces: boolean,
 ): readonly string[] {
@@ -57,7 +57,7 @@ export function pulumiOptions(
       : []),
   ];
   return [
-    ...policyPack,
+    ...policyPack({ directory }),
     // The server or VM may have been deleted without Pulumi.
     "--refresh",
     "--suppress-outputs",

@@ -1,5 +1,6 @@
 // @lazyImports
 import { PulumiCli } from "../../../base/pulumi/cli";
+import { programKey } from "../../../config/file/programFacts";
 import type { BackupRequest, ProtectionRequest } from "../../../config/run/protectionRequest";
 import { skippedSteps } from "../../../config/run/skippedSteps";
 import type { ExportedState } from "../../../base/pulumi/state";
@@ -31,7 +32,7 @@ class GivenState extends PulumiCli {
 
 /** The settings of the run. Its stack file can be another one than that of the project, or none. */
 function settingsIn({ config, stack, resources }: ProtectionRequest & BackupRequest): Settings {
-  const keys = Object.keys(stackSchemaOf(features).sections.shape).map(fullKey);
+  const keys = [...Object.keys(stackSchemaOf(features).sections.shape).map(fullKey), programKey];
   const sections = Object.entries(config).filter(([key]) => keys.includes(key));
   const text = JSON.stringify({ config: Object.fromEntries(sections) });
   const readState = (): readonly JsonObject[] => resources as unknown as readonly JsonObject[];

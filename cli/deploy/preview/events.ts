@@ -1,5 +1,12 @@
 import { type ClusterVersions, deployedVersions } from "../../../config/deployed/state/versions";
-import { type Json, objectAt, objectsAt, textAt, valueAt } from "../../../base/json";
+import {
+  type Json,
+  objectAt,
+  objectsAt,
+  textAt,
+  valueAt,
+  type JsonObject,
+} from "../../../base/json";
 import { gatewayName } from "../../../config/model/network/gatewayListeners";
 import { resourceType } from "../../../base/pulumi/resourceTypes";
 import type { PatchEffect, RunFact } from "../../../config/run/runFacts";
@@ -289,9 +296,15 @@ export function readEvents(log: string, facts: readonly RunFact[] = []): Preview
       },
     ];
   });
-  const ofStack = eventsAt("resOutputsEvent", "metadata").findLast(
-    (step) => textAt(step, "type") === resourceType.stack,
-  );
+  const outputsOf = (side: "old" | "new"): JsonObject => {
+    const ofType = (type: string): JsonObject =>
+      objectAt(
+        eventsAt("resOutputsEvent", "metadata").findLast((step) => textAt(step, "type") === type),
+        side,
+        "outputs",
+      );
+    return { ...ofType(resourceType.stack), ...ofType(resourceType.clusterOutputs) };
+  };
   const diagnostics = (severity: string): readonly string[] => [
     ...new Set(
       eventsAt("diagnosticEvent")
@@ -325,8 +338,8 @@ export function readEvents(log: string, facts: readonly RunFact[] = []): Preview
     overrides: facts.flatMap(({ override }) => override ?? []).toSorted(),
     // The output `custom` is undefined if an asynchronous function returns nothing.
     warnings: diagnostics("warning").filter((message) => !message.startsWith("Undefined value (")),
-    outputs: objectAt(ofStack, "new", "outputs"),
-    formerOutputs: objectAt(ofStack, "old", "outputs"),
+    outputs: outputsOf("new"),
+    formerOutputs: outputsOf("old"),
     hasGalera: steps.some(
       (step) =>
         /^hybrid:.*:GaleraDns$/.test(textAt(step, "type")) && textAt(step, "op") !== "delete",

@@ -13,6 +13,8 @@ import { configurationFiles } from "../../../components/galeraDns/nameServerConf
 import { networkPolicies } from "../../../components/galeraDns/networkPolicies";
 import { providerDnsValues } from "../../../components/galeraDns/provider";
 import { vpsFirewallRules } from "../../../components/talosNode/machines/firewallRules";
+import { failureImpactSummary } from "../../../config/model/cluster/failureImpact";
+import { appsIn } from "../../../platform/apps/model/resolved";
 import { homeObjects } from "../../../platform/homeAccess/components/homeAccess";
 import {
   devicePluginValues,
@@ -47,7 +49,6 @@ import { flavors } from "../../../components/vault/flavors";
 import { vaultValues } from "../../../components/vault/values";
 import { mergeValues } from "../../../base/values";
 import { hasOtherLocations } from "../../../config/model/nodes/labels";
-import { failureImpactSummary } from "../../../platform/settings/failureImpact";
 import {
   hasTenants,
   listenerHostnames,
@@ -237,6 +238,9 @@ export function renderedFiles(settings: Settings): readonly RenderedFile[] {
     ...featureFiles(settings),
     ...(hasSite(settings, "vps") ? [{ name: "firewall.yaml", text: stringify(firewall) }] : []),
     { name: "mtu.yaml", text: stringify(mtu) },
-    { name: "survival.yaml", text: stringify(failureImpactSummary(settings), { lineWidth: 0 }) },
+    {
+      name: "survival.yaml",
+      text: stringify(failureImpactSummary(settings, appsIn(settings)), { lineWidth: 0 }),
+    },
   ];
 }

@@ -89,7 +89,9 @@ export async function deploy(
     },
   };
   const result = await progress.phase("deploying", () =>
-    watch.during(runEngine(context, ["up", "--yes", "--skip-preview", ...policyPack], options)),
+    watch.during(
+      runEngine(context, ["up", "--yes", "--skip-preview", ...policyPack(context)], options),
+    ),
   );
   interruption.removeEventListener("abort", announce);
   if (result.code === 0) {

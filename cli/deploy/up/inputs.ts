@@ -1,10 +1,10 @@
 import { readdirSync } from "node:fs";
 import path from "node:path";
 import { withFilesBeside } from "../../../config/file/filesBeside";
-import { readStackFileAt } from "../../../platform/stackFile/stackFile";
 import { features } from "../../../platform/features";
 import { checksumOf } from "../../base/files/checksum";
 import { tryRead } from "../../base/files/tryRead";
+import { readStack, programOf } from "../../stack/readStack";
 
 /*
  * A deployment runs the program again. It does what its preview showed if both have the same inputs.
@@ -28,9 +28,10 @@ const filesBelow = (directory: string, folder = ""): readonly string[] =>
 
 /** The project's code, its stack files, and the files that the stack file names. */
 export function projectInputs(directory: string, stack: string): Inputs {
-  const { sections } = readStackFileAt(path.join(directory, `Pulumi.${stack}.yaml`), features);
+  const { sections } = readStack(directory, stack, features);
   const names = [
     ...filesBelow(directory),
+    ...(programOf(directory, stack)?.files ?? []).map((file) => path.relative(directory, file)),
     ...Object.keys(withFilesBeside(directory, sections).texts),
   ];
   return new Map(

@@ -6,7 +6,6 @@ import { judgeFindings } from "../../../config/checks/common/judgeFindings";
 import { placeholderProblems } from "../../../config/checks/input/placeholders";
 import { ConfigError } from "../../../config/problems/configError";
 import { isError } from "../../../config/problems/problem";
-import { readParsedStack } from "../../../platform/stackFile/stackFile";
 import { features } from "../../../platform/features";
 import { messageOf } from "../../../base/messageOf";
 import type { ExportedState } from "../../../base/pulumi/state";
@@ -15,6 +14,7 @@ import { refuseDuringRestore } from "../../backups/loss/unfinished";
 import { UnavailableError } from "../../base/unavailableError";
 import type { CheckResult } from "../../health/checks/runChecks";
 import { extended } from "../../stack/context";
+import { readStack } from "../../stack/readStack";
 import { firstNames } from "../../stack/texts";
 import { recoverAccess, silentServers } from "../adminAddress/recover";
 import type { Plan } from "../guard/plan";
@@ -78,7 +78,7 @@ async function refuseFindings(context: UpContext): Promise<never> {
     await recoverAccess(context, silent);
   }
   const problems = findings.map(({ problem }) => problem);
-  throw new ConfigError(problems, stack, readParsedStack(directory, stack, features));
+  throw new ConfigError(problems, stack, readStack(directory, stack, features));
 }
 
 /** @throws Error if the deployment would not be the one that was shown */

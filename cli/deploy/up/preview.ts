@@ -3,11 +3,11 @@ import path from "node:path";
 import { type Json, objectAt, textAt } from "../../../base/json";
 import { factsVariable, parseFacts } from "../../../config/run/runFacts";
 import { resourceType } from "../../../base/pulumi/resourceTypes";
-import { readParsedStack } from "../../../platform/stackFile/stackFile";
 import { parseSection } from "../../../config/file/configKeys";
 import { policyKey } from "../../../policies/engine/stackFileLine";
 import { withTemporaryFolder } from "../../../base/temporaryFolder";
 import { migratesVariable } from "../../../migrations/steps";
+import { readStack } from "../../stack/readStack";
 import { policyPack, runEngine } from "../../stack/state/runEngine";
 import type { Plan } from "../guard/plan";
 import { readPlan } from "../guard/readPlan";
@@ -36,15 +36,15 @@ export interface Preview {
 
 /** Only a saved plan shows that a secret output changes. */
 function changedOutputs(savedPlan: Json): readonly string[] {
-  const [, stack] =
-    Object.entries(objectAt(savedPlan, "resourcePlans")).find(
-      ([, resource]) => textAt(resource, "goal", "type") === resourceType.stack,
-    ) ?? [];
-  const diff = objectAt(stack, "goal", "outputDiff");
-  return [
-    ...Object.keys({ ...objectAt(diff, "adds"), ...objectAt(diff, "updates") }),
-    ...((diff["deletes"] ?? []) as readonly string[]),
-  ];
+  const withOutputs: readonly string[] = [resourceType.stack, resourceType.clusterOutputs];
+  const names = Object.values(objectAt(savedPlan, "resourcePlans"))
+    .filter((resource) => withOutputs.includes(textAt(resource, "goal", "type")))
+    .map((resource) => objectAt(resource, "goal", "outputDiff"))
+    .flatMap((diff) => [
+      ...Object.keys({ ...objectAt(diff, "adds"), ...objectAt(diff, "updates") }),
+      ...((diff["deletes"] ?? []) as readonly string[]),
+    ]);
+  return [...new Set(names)];
 }
 
 /** The screen of a preview. */
@@ -52,7 +52,7 @@ export function reportOf(
   { directory, stack, settings, progress }: UpContext,
   events: PreviewEvents,
 ): string {
-  const { config } = readParsedStack(directory, stack);
+  const { config } = readStack(directory, stack);
   const policy = objectAt(parseSection(config[policyKey]) as Json | undefined);
   return previewReport(stack, events, policy, settings.features, settings, progress.isVerbose);
 }
@@ -63,7 +63,7 @@ async function runPreview(context: UpContext, folder: string): Promise<Preview> 
   const file = (name: string): string => path.join(folder, `${name}.json`);
   const read = (name: string): string =>
     existsSync(file(name)) ? readFileSync(file(name), "utf8") : "";
-  const args = ["preview", ...policyPack, "--json", "--show-sames"];
+  const args = ["preview", ...policyPack(context), "--json", "--show-sames"];
   const digest = openSync(file("digest"), "w");
   const result = await runEngine(
     { stack, run, logFile },

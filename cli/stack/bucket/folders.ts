@@ -1,8 +1,8 @@
 import { filledPrefix } from "../../../config/model/backups/destination";
 import { ownBuckets } from "../../../config/sections/backup";
-import { readParsedStack } from "../../../platform/stackFile/stackFile";
 import { textOrEmpty, valueAt } from "../../../base/values";
 import { features } from "../../../platform/features";
+import { readStack } from "../readStack";
 
 export interface WrittenFolder {
   /** The path of the setting that only this kind of backup has. */
@@ -16,7 +16,7 @@ export interface WrittenFolder {
 
 /** The folders of a stack's backups. Reads the file without its schema: that of another stack can be invalid. */
 export function backupFoldersOf(directory: string, stack: string): readonly WrittenFolder[] {
-  const { sections } = readParsedStack(directory, stack, features);
+  const { sections } = readStack(directory, stack, features);
   const text = (path: string): string => textOrEmpty(valueAt(sections, ...path.split(".")));
   const names = {
     backup: { prefix: text("backup.prefix") || undefined },

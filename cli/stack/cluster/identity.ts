@@ -12,9 +12,10 @@ import {
 } from "../../../config/names/clusterMark";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../base/json";
 import type { ConfigMap } from "../../../base/kubernetes/kinds/builtIn";
-import { readParsedStack, readStackFile } from "../../../platform/stackFile/stackFile";
+import { readStackFile } from "../../../platform/stackFile/stackFile";
 import { UsageError } from "../../base/command/exitCodes";
 import type { StackContext } from "../context";
+import { readStack } from "../readStack";
 import { labStack, stacksWithCluster } from "../selectStack";
 import type { Identity, Route } from "./apiServers";
 import { credentialsFile, filesFor } from "./credentialFiles";
@@ -81,7 +82,7 @@ async function proveAuthority(suspect: Suspect, own: string, expected?: string):
  * @param found the names of the cluster's nodes
  */
 function fitOf({ directory, context }: Suspect, stack: string, found: readonly string[]) {
-  const sections = readParsedStack(directory, stack).sections as Json;
+  const sections = readStack(directory, stack).sections as Json;
   const planned = objectsAt(sections, "nodes").map((node) => textAt(node, "name"));
   const shared = found.filter((name) => planned.includes(name)).length;
   // A node that was added to the file or removed from it may not be deployed yet.

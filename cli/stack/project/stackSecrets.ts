@@ -2,10 +2,10 @@ import path from "node:path";
 import { ConfigError } from "../../../config/problems/configError";
 import { runPulumi } from "../../../base/pulumi/process";
 import { isEncrypted } from "../../../config/names/coreSecrets";
-import { readParsedStack } from "../../../platform/stackFile/stackFile";
 import type { ParsedStackFile } from "../../../platform/stackFile/parsedStackFile";
 import { features } from "../../../platform/features";
 import type { StackContext } from "../context";
+import { readStack } from "../readStack";
 import { editWithPulumi } from "./editWithPulumi";
 
 export type SecretState = "set" | "missing" | "not encrypted";
@@ -16,7 +16,7 @@ export class StackSecrets {
 
   public constructor(private readonly context: Pick<StackContext, "directory" | "stack" | "run">) {
     const { directory, stack } = context;
-    this.file = readParsedStack(directory, path.basename(stack), features);
+    this.file = readStack(directory, path.basename(stack), features);
   }
 
   public stateOf(key: string): SecretState {

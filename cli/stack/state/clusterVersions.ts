@@ -3,16 +3,16 @@ import {
   deployedVersions,
   versionKeys,
 } from "../../../config/deployed/state/versions";
-import { readParsedStack } from "../../../platform/stackFile/stackFile";
 import { valueAt } from "../../../base/values";
 import { UnavailableError } from "../../base/unavailableError";
 import type { StackContext } from "../context";
+import { readStack } from "../readStack";
 
 type Place = Pick<StackContext, "directory" | "stack" | "settings">;
 
 /** The versions of Talos and Kubernetes that the stack file names, without the defaults. */
 export function namedVersions({ directory, stack, settings }: Place): Partial<ClusterVersions> {
-  const { sections } = readParsedStack(directory, stack);
+  const { sections } = readStack(directory, stack);
   const named = versionKeys.filter((key) => valueAt(sections, "cluster", key));
   return Object.fromEntries(named.map((key) => [key, settings.cluster[key]]));
 }

@@ -5,6 +5,7 @@ import {
   stateReader,
 } from "../../../base/pulumi/cli";
 import { type ExportedState, outputsIn, withoutSecrets } from "../../../base/pulumi/state";
+import { isInCode } from "../../../config/problems/wording";
 
 interface Remembered {
   encrypted?: Promise<ExportedState>;
@@ -56,8 +57,9 @@ export class StackState {
   /** With secrets in clear; empty before the first deployment. */
   public outputs(): Promise<Readonly<Record<string, unknown>>> {
     const remembered = this.#remembered;
-    return (remembered.outputs ??=
-      remembered.decrypted?.then(outputsIn) ?? this.pulumi().outputs());
+    // A program need not export the outputs of its cluster.
+    const state = remembered.decrypted ?? (isInCode() ? this.decrypted() : undefined);
+    return (remembered.outputs ??= state?.then(outputsIn) ?? this.pulumi().outputs());
   }
 
   public backendUrl(): Promise<string> {

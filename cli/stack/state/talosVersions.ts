@@ -1,9 +1,9 @@
 import { defaultTalosFor, newestTalos, previousTalos } from "../../../catalog/talosVersions";
 import { textOrEmpty, valueAt } from "../../../base/values";
 import { deployedVersions } from "../../../config/deployed/state/versions";
-import { readParsedStack, readStackFile } from "../../../platform/stackFile/stackFile";
 import { UnavailableError } from "../../base/unavailableError";
 import type { StackContext } from "../context";
+import { readStack } from "../readStack";
 import { labStack, mayBeDeployed } from "../selectStack";
 
 type Context = Pick<StackContext, "directory" | "stack" | "pulumi">;
@@ -17,11 +17,11 @@ interface Written {
 /** Undefined for a missing or broken stack file, which the command itself reports. */
 function writtenVersions({ directory, stack }: Context): Written | undefined {
   try {
-    const { sections } = readParsedStack(directory, stack);
+    const { sections, text } = readStack(directory, stack);
     return {
       talosVersion: textOrEmpty(valueAt(sections, "cluster", "talosVersion")),
       kubernetesVersion: textOrEmpty(valueAt(sections, "cluster", "kubernetesVersion")),
-      mayHaveState: mayBeDeployed(readStackFile(directory, stack)),
+      mayHaveState: mayBeDeployed(text),
     };
   } catch {
     return undefined;

@@ -1,7 +1,6 @@
 import path from "node:path";
 import { textOrEmpty, valueAt } from "../../../base/values";
 import { withFilesBeside } from "../../../config/file/filesBeside";
-import { readParsedStack } from "../../../platform/stackFile/stackFile";
 import {
   insecureVariables,
   rootsFile,
@@ -9,13 +8,14 @@ import {
 } from "../../../config/model/network/providerTrust";
 import { features } from "../../../platform/features";
 import type { StackContext } from "../context";
+import { readStack } from "../readStack";
 
 type Place = Pick<StackContext, "directory" | "stack">;
 
 /** A restore edits the stack file, so it is read for each run. Empty without a root. */
 function rootIn({ directory, stack }: Place): string {
   try {
-    const { sites } = readParsedStack(directory, path.basename(stack), features).sections;
+    const { sites } = readStack(directory, path.basename(stack), features).sections;
     const { sections } = withFilesBeside(directory, { sites });
     return textOrEmpty(valueAt(sections, "sites", "home", "proxmox", "ca"));
   } catch {

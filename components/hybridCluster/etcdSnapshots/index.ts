@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import { orRefuse } from "../../../config/problems/refusal";
 import { operatorObject } from "../../shared/kubernetes/operatorObject";
+import { compositionOf } from "../../shared/run/composition";
 import { bucketSecretKeys } from "../../shared/uploads/bucketUpload";
 import { etcdBackupNamespace, etcdBackupRole } from "../../shared/uploads/etcdBackup";
 import { createRecipient } from "../../shared/uploads/sealBackup";
@@ -88,6 +89,7 @@ export class EtcdSnapshots extends pulumi.ComponentResource {
     }
     const controlPlanes = settings.nodes.filter(({ role }) => role === "controlplane");
     this.backups = snapshotStatement(etcd.snapshots, controlPlanes.length);
+    compositionOf(settings).backups["etcd"] = this.backups;
     this.registerOutputs({ backups: this.backups });
   }
 }

@@ -2,6 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { JsonObject } from "../../../base/json";
 import type { PlatformChanges } from "../../../config/deployed/changes/deployedStack";
+import type { PlacedApp } from "../../../config/model/cluster/failureImpact";
 import type { Allowance } from "../../../config/model/storage/allowances";
 import { noPlatform, type Platform, usesPlatform } from "../../../config/platform";
 import type { Settings } from "../../../config/sections/settings";
@@ -16,6 +17,9 @@ import { type ClusterSettings, isValidated } from "../../../config/settingsInCod
 export interface ClusterPlatform extends PlatformChanges {
   /** @param validated settings that keep the features with which they were validated */
   validation(validated?: Settings): Platform;
+  /** Creates the features that precede all services, such as admission, unless they exist. @returns what an operator waits for */
+  prerequisites(cluster: pulumi.Resource): readonly pulumi.Resource[];
+  placedApps(settings: Settings): readonly PlacedApp[];
   /** All allowances of volumes of the settings, with those of their applications. */
   allowances(settings: Settings): readonly Allowance[];
   /** @throws RunError if the settings would lose a volume or the backups of the state's applications */

@@ -134,7 +134,7 @@ export function deployedStackOf(
   const vault = find(fixedResources.vaultServers);
   const ha = objectAt(vault, "values", "server", "ha");
   const vaultConfiguration = textAt(ha, "raft", "config") || textAt(ha, "config");
-  const outputs = find(/::pulumi:pulumi:Stack::/);
+  const outputs = { ...find(/::pulumi:pulumi:Stack::/), ...find(/\$hybrid:cluster:Outputs::/) };
   const overridden = Object.entries(chartValues).filter(([, path]) =>
     Object.values(helmValues).some((values) => valueAtPath(values, path) !== undefined),
   );

@@ -188,19 +188,18 @@ async function checkApps(settings: Settings, refusesOnlyData = false): Promise<v
  * Compares all applications with each other and with the state, and reports what happens to their data. No
  * application changes before that.
  *
- * @param ownCode result of the owner's code, which can add applications until it resolves
  * @param beforeChanges runs once the applications are accepted. Its error refuses the run
  */
-export function guardApps(
-  settings: Settings,
-  ownCode?: unknown,
-  beforeChanges?: () => Promise<void>,
-): void {
+export function guardApps(settings: Settings, beforeChanges?: () => Promise<void>): void {
   const declarations = declarationsOf(settings);
-  declarations.ownCode = ownCode;
   const checked = checkApps(settings).then(beforeChanges);
+  declarations.accepted = checked.catch(refuse);
   // Asynchronous code can await a resource, so then only the applications wait.
-  declarations.accepted = ownCode instanceof Promise ? checked.catch(refuse) : guardRun(checked);
+  void guardRun(
+    Promise.resolve(declarations).then(({ ownCode }) =>
+      ownCode instanceof Promise ? undefined : checked,
+    ),
+  );
 }
 
 /** Guards the data of a cluster's applications, unless the program calls `guardApps`. */

@@ -1,6 +1,9 @@
 // @lazyImports
 import * as pulumi from "@pulumi/pulumi";
 import { messageOf } from "../../../base/messageOf";
+import { compositionOf } from "../../../components/shared/run/composition";
+import { writtenWorkers } from "../../../components/talosNode/workerChecks";
+import { programConfig } from "../../../config/file/programFacts";
 import type { BackupRequest, ResourceChange } from "../../../config/run/protectionRequest";
 import { changesOnlyNodes } from "../../../config/run/repairRun";
 import { resourceType } from "../../../base/pulumi/resourceTypes";
@@ -103,13 +106,23 @@ const isWatched = (type: string): boolean =>
 
 const isOfArchive = (type: string): boolean => /\.cnpg\.io\/v1:(Cluster|ObjectStore)$/.test(type);
 
-const requestOf = (
-  step: BackupRequest["step"],
-  changes: readonly ResourceChange[],
-): BackupRequest => ({ step, changes, config: pulumi.runtime.allConfig() });
+/** The configuration of the run. Settings in code are in it as the commands read them. */
+function configOf(settings: Settings): BackupRequest["config"] {
+  const { written, components } = compositionOf(settings);
+  if (written === undefined) return pulumi.runtime.allConfig();
+  const facts = { workers: writtenWorkers(settings), components: [...components.values()] };
+  const entries = Object.entries(programConfig(written, facts));
+  return {
+    ...pulumi.runtime.allConfig(),
+    ...Object.fromEntries(entries.map(([key, value]) => [key, JSON.stringify(value)])),
+  };
+}
 
 /** Takes the base backups of PostgreSQL once the run has moved its archive. */
-function backUpInNewArchive(objects: readonly (readonly [pulumi.Resource, pulumi.Inputs])[]): void {
+function backUpInNewArchive(
+  settings: Settings,
+  objects: readonly (readonly [pulumi.Resource, pulumi.Inputs])[],
+): void {
   pulumi.all(objects.map(([{ urn }]) => urn)).apply(async (urns) => {
     const resources = stateResources(await deployedResources());
     const changes = objects.map(([, props], index): ResourceChange => {
@@ -120,8 +133,8 @@ function backUpInNewArchive(objects: readonly (readonly [pulumi.Resource, pulumi
     });
     if (!movesArchive({ resources: changes })) return;
     // A failure of the program would leave the rest of the deployment undone.
-    await runStep(requestOf("base-backup", changes), resources).catch((error: unknown) =>
-      warn(messageOf(error)),
+    await runStep({ step: "base-backup", changes, config: configOf(settings) }, resources).catch(
+      (error: unknown) => warn(messageOf(error)),
     );
   });
 }
@@ -147,7 +160,8 @@ export function watchForBackups(settings: Settings): () => Promise<void> {
     await accepted;
     const resources = stateResources(await deployedResources());
     const changes = appChanges(ofApps, resources, runScope().includes);
-    if (hasNewImage(changes)) await runStep(requestOf("backup", changes), resources);
-    if (ofArchive.length > 0) backUpInNewArchive(ofArchive);
+    if (hasNewImage(changes))
+      await runStep({ step: "backup", changes, config: configOf(settings) }, resources);
+    if (ofArchive.length > 0) backUpInNewArchive(settings, ofArchive);
   };
 }

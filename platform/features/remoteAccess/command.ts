@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { mkdirSync, rmSync } from "node:fs";
 import { isIPv4 } from "node:net";
 import path from "node:path";
+import { clusterOutputsIn } from "../../../base/pulumi/state";
 import { exitCodes, UsageError } from "../../../cli/base/command/exitCodes";
 import { rewriteFile } from "../../../cli/base/files/newFile";
 import type { FeatureInvocation } from "../../../cli/stack/featureCommand";
@@ -12,7 +13,6 @@ import { FixableError } from "../../../base/fixableError";
 import { type Json, textAt } from "../../../base/json";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import { formatValue } from "../../../config/problems/problem";
-import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { readStackFile } from "../../stackFile/stackFile";
 import { deviceFiles, fileNames, terminalCode } from "./deviceFiles";
 import { publicKeyOf } from "./keys";
@@ -107,7 +107,7 @@ export async function addDevice(context: Context): Promise<number> {
   const privateKey = randomBytes(32).toString("base64");
   const device = { ...requestedDevice(context), publicKey: publicKeyOf(privateKey) };
   const { resources } = (await state.overview()).deployment;
-  const outputs = resources.find(({ type }) => type === resourceType.stack)?.outputs as Json;
+  const outputs = clusterOutputsIn(resources) as Json;
   const [stackFile, up] = [`Pulumi.${stack}.yaml`, `hybrid up --stack ${stack}`];
   if (textAt(outputs, "remoteAccess", "publicKey") === "") {
     throw new FixableError(

@@ -15,8 +15,8 @@ export type ProgramAllowance = Allowance & {
   readonly resource: ResourceValidationArgs;
 };
 
-/** A program with its settings in code has no nodes in its configuration. */
-export const hasStackFile = (): boolean => currentStack().statedNodes !== undefined;
+export const hasStackFile = (): boolean =>
+  !currentStack().isInCode && currentStack().statedNodes !== undefined;
 
 /** Where the owner states allowances. */
 export const allowancesKeyName = (): string =>

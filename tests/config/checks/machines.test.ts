@@ -1,9 +1,9 @@
 import { machineDocuments } from "../../../components/talosNode/machineConfig/machineDocuments";
 import { homeClassChanges, nodeChanges } from "../../../config/deployed/changes/nodeChanges";
+import { failureImpactSummary } from "../../../config/model/cluster/failureImpact";
 import { volumeProblems } from "../../../platform/apps/deployed/changes";
 import { appsIn } from "../../../platform/apps/model/resolved";
 import { type DeployedNode, machineKeysOf } from "../../../config/deployed/state/nodes";
-import { failureImpactSummary } from "../../../platform/settings/failureImpact";
 import { clusterMtu } from "../../../config/model/network/mtuChain";
 import type { Settings } from "../../../config/sections/settings";
 import { neededCoreSecrets } from "../../../config/model/cluster/neededSecrets";

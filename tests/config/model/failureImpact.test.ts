@@ -1,9 +1,9 @@
-import fc from "../../support/properties";
 import {
   type Failure,
   failureImpact,
   failureImpactSummary,
-} from "../../../platform/settings/failureImpact";
+} from "../../../config/model/cluster/failureImpact";
+import fc from "../../support/properties";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import { homeNode, prodNodes, vpsNode } from "../../support/settings";
 

@@ -1,5 +1,5 @@
+import { failureImpactSummary } from "../../../config/model/cluster/failureImpact";
 import { homeSiteOf } from "../../../config/sections/absentKeys";
-import { failureImpactSummary } from "../../../platform/settings/failureImpact";
 import { memoryOnOneVps } from "../../../config/model/cluster/memory";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import type { Settings } from "../../../config/sections/settings";

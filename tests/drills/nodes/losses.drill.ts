@@ -1,5 +1,5 @@
 import { messageOf } from "../../../base/messageOf";
-import { failureImpact } from "../../../platform/settings/failureImpact";
+import { failureImpact } from "../../../config/model/cluster/failureImpact";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import type { NodeSettings } from "../../../config/sections/settings";
 import { networkSettings } from "../../../simulation/network/network";

@@ -64,7 +64,7 @@ export function engineDeployer(
       const excluded = [...new Set([...blocked, ...deferred.map(({ urn }) => urn)])];
       const scope =
         excluded.length === 0
-          ? policyPack
+          ? policyPack(context)
           : ["--exclude-dependents", ...excluded.flatMap((urn) => ["--exclude", urn])];
       const args = ["up", "--yes", "--skip-preview", "--continue-on-error", ...scope];
       interruption.throwIfAborted();

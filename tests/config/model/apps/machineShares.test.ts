@@ -1,13 +1,13 @@
 import { backupLines } from "../../../../cli/deploy/preview/backups";
 import { movedShareWarnings } from "../../../../components/hybridCluster/services/shareLinks";
 import { nodeDocuments } from "../../../../components/talosNode/machineConfig/machineDocuments";
+import { failureImpactSummary } from "../../../../config/model/cluster/failureImpact";
 import { restoreVariable } from "../../../../config/run/restoreRun";
 import { completeAppsOf } from "../../../../platform/apps/checks/appEntries";
 import { appsIn } from "../../../../platform/apps/model/resolved";
 import { machineSharesOf } from "../../../../config/model/storage/shares";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../../../base/json";
 import { volumeProblems } from "../../../../platform/apps/deployed/changes";
-import { failureImpactSummary } from "../../../../platform/settings/failureImpact";
 import { clusterMtu } from "../../../../config/model/network/mtuChain";
 import type { Settings } from "../../../../config/sections/settings";
 import type { AnyShare } from "../../../../config/sections/sharedStorage";

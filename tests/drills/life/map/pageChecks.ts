@@ -4,7 +4,7 @@ import { pathToFileURL } from "node:url";
 import type { Browser, Page } from "playwright-core";
 import type { ClusterMap } from "../../../../cli/commands/map/model";
 import { mapPage } from "../../../../cli/commands/map/page";
-import { failuresOf } from "../../../../platform/settings/failureImpact";
+import { failuresOf } from "../../../../config/model/cluster/failureImpact";
 import { accessibilityProblems } from "../../harness/browser";
 import type { DrillContext } from "../../harness/drill";
 

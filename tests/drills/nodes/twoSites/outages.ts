@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { failureImpact } from "../../../../platform/settings/failureImpact";
+import { failureImpact } from "../../../../config/model/cluster/failureImpact";
 import { parseSettings } from "../../../../platform/stackFile/stackSettings";
 import { cutHome, nft, reconnectHome } from "../../grounds/daemons/mesh/network";
 import { drillAddress } from "../../grounds/realNode/network";

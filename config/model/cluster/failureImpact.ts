@@ -1,13 +1,11 @@
-import { appsIn } from "../apps/model/resolved";
-import type { NodeSettings, Settings, Site } from "../../config/sections/settings";
+import type { NodeSettings, Site } from "../../sections/settings";
 import {
-  hasVendor,
   isUntainted,
   majorityOf,
   type Topology,
   topologyOf,
   type TopologySettings,
-} from "../../config/model/nodes/topology";
+} from "../nodes/topology";
 
 /** Nodes and connections that have failed. */
 export interface Failure {
@@ -78,16 +76,24 @@ function largestGroup(
     .reduce((largest, group) => (group.length > largest.length ? group : largest), []);
 }
 
-/** The applications whose volumes or shares are on the disks of these machines. */
-const appsOnMachines = (settings: ImpactSettings, names: readonly string[]): readonly string[] =>
-  hasVendor(settings, "nobody") && settings.apps !== undefined
-    ? appsIn(settings as Settings).flatMap(({ name, volumesOn, sharesOn }) =>
-        names.includes(volumesOn ?? sharesOn ?? "") ? name : [],
-      )
-    : [];
+/** A resolved application, with the machine on whose disk its volumes or its shares are. */
+export interface PlacedApp {
+  readonly name: string;
+  readonly volumesOn?: string;
+  readonly sharesOn?: string;
+}
+
+const appsOnMachines = (apps: readonly PlacedApp[], names: readonly string[]): readonly string[] =>
+  apps.flatMap(({ name, volumesOn, sharesOn }) =>
+    names.includes(volumesOn ?? sharesOn ?? "") ? name : [],
+  );
 
 /** Calculates which parts of the cluster still run after a failure. */
-export function failureImpact(settings: ImpactSettings, failure: Failure): FailureImpact {
+export function failureImpact(
+  settings: ImpactSettings,
+  failure: Failure,
+  apps: readonly PlacedApp[] = [],
+): FailureImpact {
   const { nodes } = settings;
   const { quorum, entry, homeEntry } = topologyOf(settings);
   const isConnected = connectivity(failure);
@@ -106,7 +112,7 @@ export function failureImpact(settings: ImpactSettings, failure: Failure): Failu
     return running.some(isManaged) ? "managed" : "unmanaged";
   };
   const connectedQuorum = largestGroup(quorum, isConnected);
-  const boundApps = appsOnMachines(settings, failure.nodes ?? []);
+  const boundApps = appsOnMachines(apps, failure.nodes ?? []);
   return {
     etcdMembers: etcd.length,
     etcdHasQuorum,
@@ -188,10 +194,13 @@ export function failuresOf(settings: ImpactSettings): readonly NamedFailure[] {
 }
 
 /** The impact of each failure of `failuresOf`, before Proxmox HA restarts a VM. */
-export const failureImpactSummary = (settings: ImpactSettings): Readonly<Record<string, string>> =>
+export const failureImpactSummary = (
+  settings: ImpactSettings,
+  apps: readonly PlacedApp[] = [],
+): Readonly<Record<string, string>> =>
   Object.fromEntries(
     failuresOf(settings).map(({ name, failure }) => [
       name,
-      describeImpact(settings, failureImpact(settings, failure)),
+      describeImpact(settings, failureImpact(settings, failure, apps)),
     ]),
   );

@@ -1,0 +1,58 @@
+import fs from "node:fs";
+import { createRequire, registerHooks, syncBuiltinESMExports } from "node:module";
+import path from "node:path";
+import { fileURLToPath } from "node:url";
+import { getCallSites } from "node:util";
+import * as pulumi from "@pulumi/pulumi";
+import { packageDirectory } from "../../../base/root";
+
+/** Whether a file belongs to the owner, and not to Node, a package or hybrid. */
+const isOwn = (file: string): boolean =>
+  path.isAbsolute(file) &&
+  !file.includes("/node_modules/") &&
+  !file.startsWith(`${packageDirectory}/`);
+
+const pathOf = (place: string | URL): string =>
+  String(place).startsWith("file:") ? fileURLToPath(place) : String(place);
+
+/** The arguments with which a chart, a YAML file or a folder of Kustomize names a local path. */
+const pathArguments = ["chart", "path", "directory", "file", "files"];
+
+/** Starts to note the files that the owner's code loads or reads, and those that its resources name. */
+export function watchFiles(): () => readonly string[] {
+  const used = new Set<string>();
+  const note = (place: unknown): void => {
+    if (typeof place !== "string" && !(place instanceof URL)) return;
+    const file = path.resolve(pathOf(place));
+    if (isOwn(file) && fs.existsSync(file)) used.add(file);
+  };
+  registerHooks({
+    resolve: (specifier, context, next) => {
+      const resolved = next(specifier, context);
+      if (resolved.url.startsWith("file:")) note(resolved.url);
+      return resolved;
+    },
+  });
+  const readers = [
+    [fs, "readFileSync"],
+    [fs, "readFile"],
+    [fs.promises, "readFile"],
+  ] as const;
+  for (const [owner, name] of readers) {
+    const read = Reflect.get(owner, name) as (...args: readonly unknown[]) => unknown;
+    Reflect.set(owner, name, (...args: readonly unknown[]) => {
+      if (isOwn(pathOf(getCallSites(2)[1]?.scriptName ?? ""))) note(args[0]);
+      return read(...args);
+    });
+  }
+  syncBuiltinESMExports();
+  pulumi.runtime.registerStackTransformation(({ type, props }) => {
+    if (/^kubernetes:(helm\.sh|yaml|kustomize)/.test(type))
+      pathArguments.flatMap((name): unknown => props[name]).forEach(note);
+    return undefined;
+  });
+  return () => {
+    Object.keys(createRequire(__filename).cache).forEach(note);
+    return [...used].toSorted();
+  };
+}

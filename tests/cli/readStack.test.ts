@@ -1,0 +1,155 @@
+import { mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { programOf, readStack } from "../../cli/stack/readStack";
+import { wordCommandForCode } from "../../config/problems/wording";
+import { exampleInput } from "../support/examples";
+import { linkPackages } from "../support/ownProject";
+import { runHybrid } from "../support/runHybrid";
+
+const written = exampleInput("one-vps");
+const worker = { name: "build-0", site: "vps", role: "worker", serverType: "cx33" };
+const imports = `import * as pulumi from "@pulumi/pulumi";
+import { HybridCluster, loadConfig, TalosNode, Vault } from "hybrid";
+const settings = ${JSON.stringify(written)};`;
+
+let directory: string;
+
+beforeEach(() => {
+  directory = realpathSync(mkdtempSync(path.join(tmpdir(), "program-")));
+  linkPackages(directory);
+  write({ "Pulumi.yaml": "name: infra\nruntime: nodejs\n", "package.json": "{}" });
+});
+
+afterEach(() => {
+  wordCommandForCode(false);
+  rmSync(directory, { recursive: true });
+});
+
+function write(files: Readonly<Record<string, string>>): void {
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(path.dirname(path.join(directory, name)), { recursive: true });
+    writeFileSync(path.join(directory, name), text);
+  }
+}
+
+function read(program: string): ReturnType<typeof readStack> {
+  write({ "index.ts": `${imports}\n${program}` });
+  return readStack(directory, "dev");
+}
+
+it("reads the settings, the workers and the files of a program, and runs no apply", () => {
+  write({
+    "Pulumi.yaml": "name: infra\nruntime: nodejs\nconfig:\n  site: { default: fsn1 }\n",
+    "Pulumi.dev.yaml": "config:\n  infra:name: configured\n  infra:token: { secure: x }\n",
+    "nodes/worker.ts": `export const node = ${JSON.stringify(worker)};`,
+    "email.txt": "me@example.org",
+  });
+  const { sections, program } = read(`
+    import { readFileSync, writeFileSync } from "node:fs";
+    import { node } from "./nodes/worker";
+    const config = new pulumi.Config();
+    const cluster = new HybridCluster("demo", { settings: {
+      ...settings,
+      cluster: { name: config.require("name") },
+      sites: { vps: { location: config.require("site") } },
+      certificates: { email: readFileSync("email.txt", "utf8") },
+      helmValues: { cilium: { token: config.require("token") } },
+    } });
+    console.log("a line of the owner");
+    new TalosNode("build-0", { cluster, node }).address.apply(() => writeFileSync("applied", ""));
+    new Vault("demo-vault", { cluster });
+    new pulumi.StackReference("me/other/prod").getOutput("unused");
+  `);
+  expect(sections).toMatchObject({
+    cluster: { name: "configured" },
+    sites: { vps: { location: "fsn1" } },
+    certificates: { email: "me@example.org" },
+    helmValues: { cilium: { token: "dummy" } },
+  });
+  expect(program).toEqual({
+    sections: expect.any(Array) as unknown,
+    workers: [worker],
+    components: ["Vault"],
+  });
+  expect(programOf(directory, "dev")?.files).toEqual(
+    ["email.txt", "index.ts", "nodes/worker.ts"].map((name) => path.join(directory, name)),
+  );
+  expect(readdirSync(directory)).not.toContain("applied");
+
+  write({ "email.txt": "you@example.org" });
+  expect(readStack(directory, "dev").sections["certificates"]).toEqual({
+    email: "you@example.org",
+  });
+});
+
+it("reads an ES module in another folder that awaits its settings", () => {
+  write({
+    "Pulumi.yaml": "name: infra\nruntime: nodejs\nmain: src/main.ts\n",
+    "package.json": '{ "type": "module" }',
+    "src/settings.ts": `export interface Name { name: string }
+      export const settings = await Promise.resolve(${JSON.stringify(written)});`,
+    "src/main.ts": `import { createRequire } from "node:module";
+      import { Name, settings } from "./settings.js";
+      const { HybridCluster } = createRequire(import.meta.url)("hybrid");
+      const cluster: Name = { name: "esm" };
+      new HybridCluster("demo", { settings: { ...settings, cluster } });`,
+  });
+  expect(readStack(directory, "dev").sections["cluster"]).toEqual({ name: "esm" });
+});
+
+it.each([
+  [
+    "several clusters",
+    `new HybridCluster("a", { settings }); new HybridCluster("b", { settings });`,
+    /creates 2 clusters \(a, b\), and a command works on one/,
+  ],
+  [
+    "settings that wait for another stack",
+    `export = async () => {
+      await new pulumi.StackReference("me/network/prod").getOutputValue("cidr");
+      new HybridCluster("a", { settings });
+    };`,
+    /needs the stack me\/network\/prod before it creates its HybridCluster/,
+  ],
+  [
+    "an error before its cluster",
+    `JSON.parse("{"); new HybridCluster("a", { settings });`,
+    /fails before it creates its HybridCluster: index\.ts: .*JSON/,
+  ],
+  [
+    "a setting that is encrypted",
+    `new HybridCluster("a", { settings: { ...settings, certificates: { email: new pulumi.Config().require("email") } } });`,
+    /settings\.certificates\.email: expected a value in clear, got the secret infra:email/,
+  ],
+])("refuses a program with %s", (_what, program, reason) => {
+  write({ "Pulumi.dev.yaml": "config:\n  infra:email: { secure: x }\n" });
+  expect(() => read(program)).toThrow(reason);
+});
+
+it("leaves the settings to the stack file if the program loads that", () => {
+  write({ "Pulumi.dev.yaml": "config:\n  hybrid:certificates: { email: me@example.org }\n" });
+  expect(read("loadConfig();")).toMatchObject({
+    text: expect.stringMatching(/^config:/) as unknown,
+  });
+  expect(programOf(directory, "dev")).toBeUndefined();
+});
+
+it("renders a program without a stack, and reports its problems in the words of its code", async () => {
+  const cluster = `new HybridCluster("demo", { settings })`;
+  write({
+    "index.ts": `${imports}\nnew TalosNode("build-0", { cluster: ${cluster}, node: ${JSON.stringify(worker)} });`,
+  });
+  const rendered = await runHybrid("render", { directory });
+  expect(rendered).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining("dist/render/dev/") as unknown,
+  });
+
+  write({ "index.ts": `${imports}\nsettings.nodes[0].serverType = "cx3"; ${cluster};` });
+  const refused = await runHybrid("render", { directory });
+  expect(refused.code).toBe(2);
+  expect(refused.stderr).toMatch(
+    /^The settings have 1 problem:\n {2}settings\.nodes\[0\]\.serverType: /,
+  );
+});
