@@ -1,4 +1,14 @@
 import { backupTools, programDrill } from "../../harness/declaration";
+import type { DrillContext } from "../../harness/drill";
+import { deployAsWritten } from "../../grounds/deploySteps";
+
+const plainPulumi = programDrill({
+  name: "plain-pulumi",
+  description:
+    "the manual's steps deploy an installed project; plain 'pulumi up' backs up an application with real restic before its new version, and keeps out of another cluster's backups",
+  tools: backupTools,
+  programs: ["tests/drills/backups/restoreWhole/main.ts --plain"],
+});
 
 export default [
   programDrill({
@@ -64,13 +74,13 @@ export default [
     tools: [...backupTools, "bao"],
     programs: ["tests/drills/backups/restoreWhole/main.ts --two-machines"],
   }),
-  programDrill({
-    name: "plain-pulumi",
-    description:
-      "plain 'pulumi up' backs up an application with real restic before its new version, and keeps out of another cluster's backups",
-    tools: backupTools,
-    programs: ["tests/drills/backups/restoreWhole/main.ts --plain"],
-  }),
+  {
+    ...plainPulumi,
+    run: async (context: DrillContext) => {
+      await deployAsWritten(context);
+      await plainPulumi.run(context);
+    },
+  },
   programDrill({
     name: "plain-pulumi-postgres",
     description:

@@ -40,7 +40,12 @@ export function blocksOf(page: string): readonly Block[] {
 }
 
 const allBlocks = (): readonly Block[] =>
-  [...pages(), "../pulumi/components.md", "../features/inference.md"].flatMap(blocksOf);
+  [
+    ...pages(),
+    "../pulumi/components.md",
+    "../pulumi/deploy.md",
+    "../features/inference.md",
+  ].flatMap(blocksOf);
 
 /** Every step that a drill has to run. */
 export const stepsLeftTo = (drill: string): readonly string[] =>
