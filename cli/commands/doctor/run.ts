@@ -8,6 +8,7 @@ import type { Check } from "../../health/checks/check";
 import { formatJson, formatText } from "../../health/checks/report";
 import { exitCodeOfResults, runChecks } from "../../health/checks/runChecks";
 import { checksFor, coreChecks } from "../../health/doctor";
+import { withUnsetBuckets } from "../../health/doctor/undeployed";
 import type { Invocation } from "../../stack/command";
 import { extended } from "../../stack/context";
 import { isOutsideItsLab, refuseLab } from "../../stack/refuseLab";
@@ -69,7 +70,7 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
   if (isLab)
     terminal.note(`this checks only your machine; 'hybrid status --stack ${stack}' checks the lab`);
   if (!json) terminal.note(`running ${selected.length} checks; nothing is changed …`);
-  const results = await runChecks(context, selected);
+  const results = await withUnsetBuckets(context, await runChecks(context, selected));
   const secrets = isLab ? [] : Object.values(await context.secrets().catch(() => ({})));
   const report = json ? formatJson(stack, results) : formatText(results);
   terminal.print(maskSecrets(report, secrets).trimEnd());

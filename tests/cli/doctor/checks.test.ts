@@ -7,6 +7,7 @@ import { upCommand } from "../../../cli/commands/up/definition";
 import { formatText } from "../../../cli/health/checks/report";
 import { exitCode, runChecks } from "../../../cli/health/checks/runChecks";
 import { coreChecks } from "../../../cli/health/doctor";
+import { withUnsetBuckets } from "../../../cli/health/doctor/undeployed";
 import { extended } from "../../../cli/stack/context";
 import { requiredPrivileges } from "../../../config/model/nodes/proxmoxPrivileges";
 import { certificateAuthority } from "../../support/controlPlanes";
@@ -246,6 +247,16 @@ describe("the check of the backups", () => {
         fix: expect.stringContaining("set hybrid:backup") as string,
       },
     ]);
+  });
+
+  it.each([
+    ["a warning before the first deployment", () => Promise.resolve({}), 0],
+    ["a problem with a cluster", () => Promise.resolve({ kubeconfig: "" }), 1],
+    ["a problem with an unreadable state", () => Promise.reject(new Error("no answer")), 1],
+  ])("makes such data %s", async (_, outputs, code) => {
+    const { state } = checkContext({ origin: "http://127.0.0.1" });
+    state.outputs = outputs;
+    expect(exitCode(await withUnsetBuckets({ state }, await check("copies")))).toBe(code);
   });
 });
 
