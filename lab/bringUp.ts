@@ -10,7 +10,7 @@ import { defaultNetworks, Lab, LabError, type LabOptions } from "./lab";
 import { labTools } from "./labTools";
 import { recoverKilled } from "./recover/recoverLab";
 import { makeLab, readSource, type Source, writeSourceRecord } from "./stackFile/source";
-import { setUpVendors } from "./stackFile/vendors";
+import { setUpVendors } from "../simulation/setUpVendors";
 import { type ClusterView, awaited, clusterView, isSettled } from "./summary/clusterView";
 import { summary } from "./summary/summary";
 import { supervisorStatus } from "./supervisor/control";

@@ -37,7 +37,7 @@ import type { TimingProfile } from "./controlPlane/timing";
 import { LabError } from "./labError";
 import { type LabNetworks, onLoopback } from "./stackFile/loopback";
 import { readSourceRecord, writeSourceRecord } from "./stackFile/source";
-import { setUpVendors } from "./stackFile/vendors";
+import { setUpVendors } from "../simulation/setUpVendors";
 import { startSupervisor, stopSupervisor } from "./supervisor/control";
 import { run } from "../base/processes";
 

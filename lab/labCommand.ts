@@ -10,7 +10,7 @@ import { defaultNetworks, Lab, LabError, labDirectory } from "./lab";
 import { hybridProgram, inLab } from "./operatorShell";
 import { withHetznerApi } from "./hetznerApi";
 import { readSource, readSourceRecord, writeSourceRecord } from "./stackFile/source";
-import { setUpVendors } from "./stackFile/vendors";
+import { setUpVendors } from "../simulation/setUpVendors";
 import { exclusively } from "./supervisor/supervisorSocket";
 
 /* Runs a command on the lab of `hybrid lab`. The arguments are the words after `hybrid`. */

@@ -74,9 +74,14 @@ const storedFile = (directory: string, stack: string, features?: Features): Pars
     ? sharedStackFile("", features)
     : readParsedStack(directory, stack, features);
 
-function answerFor(directory: string, stack: string, file: ParsedStackFile) {
+function answerFor(
+  directory: string,
+  stack: string,
+  file: ParsedStackFile,
+  env?: NodeJS.ProcessEnv,
+) {
   if ("cluster" in file.sections || "nodes" in file.sections) return undefined;
-  const answer = askProgram(directory, stack, file.config);
+  const answer = askProgram(directory, stack, file.config, env);
   return answer?.readsStackFile === false ? answer : undefined;
 }
 
@@ -88,11 +93,17 @@ export const programOf = (directory: string, stack: string): ProgramAnswer | und
  * The written settings and the configuration of a stack, in the form of a stack file. For a program, the result has
  * `program`, and no file has its text: never write that text back.
  *
+ * @param env of the program; by default that of this process
  * @throws StackFileError if the file cannot be read, or the program states no settings
  */
-export function readStack(directory: string, stack: string, features?: Features): ParsedStackFile {
+export function readStack(
+  directory: string,
+  stack: string,
+  features?: Features,
+  env?: NodeJS.ProcessEnv,
+): ParsedStackFile {
   const stored = storedFile(directory, stack, features);
-  const answer = answerFor(directory, stack, stored);
+  const answer = answerFor(directory, stack, stored, env);
   if (answer === undefined) {
     if (stored.program !== undefined) wordCommandForCode(true);
     return stored.text === "" ? readParsedStack(directory, stack, features) : stored;

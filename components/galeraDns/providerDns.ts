@@ -6,6 +6,7 @@ import { charts } from "../../catalog";
 import { defaultOwnerId } from "../../config/deployed/state/dnsOwner";
 import { isSeed } from "../../config/deployed/state/seed";
 import { orRefuse } from "../../config/problems/refusal";
+import { isOfflineRun } from "../../config/run/simulatedRun";
 import type { HybridCluster } from "../hybridCluster";
 import {
   clusterOf,
@@ -24,7 +25,8 @@ async function defaultOwnerIdOf({ settings, auth }: HybridCluster): Promise<pulu
     outputs: objectAt(resource, "outputs"),
   }));
   // With an unknown value in the release, the policy pack could not judge the first preview completely.
-  const lacksSeed = pulumi.runtime.isDryRun() && !resources.some(({ urn }) => isSeed(urn));
+  const isPreview = pulumi.runtime.isDryRun() && !isOfflineRun("base");
+  const lacksSeed = isPreview && !resources.some(({ urn }) => isSeed(urn));
   const seed: pulumi.Output<string | undefined> = lacksSeed ? pulumi.output(undefined) : auth.seed;
   return pulumi.unsecret(
     seed.apply((known) => defaultOwnerId(settings.cluster.name, known, resources)),

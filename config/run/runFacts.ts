@@ -18,7 +18,15 @@ export interface PatchEffect {
   readonly digests: readonly string[];
 }
 
+/** What a preview with `--base` cannot compare: a resource or a function without a simulation, or the objects of a chart. */
+export interface NotCompared {
+  readonly type: string;
+  readonly name: string;
+  readonly what: "resource" | "objects";
+}
+
 export interface RunFact {
+  readonly notCompared?: NotCompared;
   readonly patchEdit?: PatchEffect;
   /** The net sum of the bill, if every item has a price. */
   readonly monthlyEuros?: number;

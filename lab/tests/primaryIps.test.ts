@@ -12,7 +12,7 @@ import { extended } from "../../cli/stack/context";
 import { hetznerRefusals, prepareServerDeletion } from "../../cli/commands/replace-node/hetzner";
 import { secretSignature, signatureKey } from "../../base/pulumi/engineValues";
 import { resourceType } from "../../base/pulumi/resourceTypes";
-import { setUpVendors } from "../stackFile/vendors";
+import { setUpVendors } from "../../simulation/setUpVendors";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { unassignPrimaryIp } from "../../simulation/hetzner/primaryIps";
 import { type ServedVendors, serveVendors } from "../../simulation/http/serveVendors";

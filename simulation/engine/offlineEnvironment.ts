@@ -52,6 +52,8 @@ export function offlineEnvironment(
     NODE_OPTIONS: `${inherited["NODE_OPTIONS"] ?? ""} --require ${JSON.stringify(preload)}`,
     // The engine collects garbage less often.
     GOGC: "400",
+    // The engine runs `git status`, which would write the index.
+    GIT_OPTIONAL_LOCKS: "0",
     [simulatedVariable]: "true",
     // Simulated pods have no data, and the bucket of the stack file does not exist.
     [stepsTakenVariable]: "true",

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { randomBytes } from "node:crypto";
 import { valueAt } from "../../base/json";
+import { unknownValue } from "../../base/pulumi/engineValues";
 import { checkRawState } from "./bridge";
 import { withDefaults, withoutNulls } from "./defaults";
 import { type Change, changesBetween } from "./diff";
@@ -74,6 +75,13 @@ const nonNullProperties = (properties: Properties, names: readonly string[]): Pr
     }),
   );
 
+/** Whether inputs equal those of the base of a preview, which stores the outputs of what is not simulated as a mark. */
+function hasSameUnknowns(olds: Properties, news: Properties): boolean {
+  const unmarked = (inputs: Properties): unknown =>
+    JSON.parse(JSON.stringify(inputs).replaceAll(`stored:${unknownValue}`, unknownValue));
+  return containsUnknown(news) && isDeepStrictEqual(unmarked(olds), unmarked(news));
+}
+
 const timeout = (timeoutSeconds: number): { readonly timeoutSeconds?: number } =>
   timeoutSeconds > 0 ? { timeoutSeconds } : {};
 
@@ -142,6 +150,7 @@ export class Lifecycle {
 
   /** The changes of an update to these inputs. */
   public changes({ type }: Target, olds: Recorded, news: Properties): Change[] {
+    if (hasSameUnknowns(olds.inputs, news)) return [];
     const { behavior, replaceOnChange = [], rereadLists = [], stored } = this.modelOf(type);
     if (stored !== undefined) {
       const real = changesBetween(stored(olds.inputs), news, []).map(({ path }) => path);

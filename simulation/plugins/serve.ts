@@ -3,7 +3,7 @@ import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { ResourceProviderService } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import { Store } from "../store";
 import { Inventory } from "./inventory";
-import type { Providers } from "./providers";
+import { type Providers, withAllTypes } from "./providers";
 import { providerService } from "./service";
 
 /** Machine configurations and charts can exceed gRPC's default of 4 MiB. */
@@ -28,7 +28,7 @@ export async function startPlugin(
     throw new Error(`usage: main.ts <${known}> <version> <world directory>`);
   }
   const store = new Store(worldDirectory);
-  const provider = await load(store);
+  const provider = withAllTypes(store, await load(store));
   const server = new Server({
     "grpc.max_receive_message_length": maxMessageBytes,
     "grpc.max_send_message_length": maxMessageBytes,

@@ -9,12 +9,17 @@ export const previewCommand = defineCommand({
   arguments: [{ name: "[option...]", description: "after --, further options of pulumi preview" }],
   options: {
     live: { description: "show what a deployment would change in the running stack" },
+    base: {
+      value: "revision",
+      description: "show what changes since this Git revision, and what the guards would refuse",
+    },
     diff: { description: "show every property of every resource" },
     json: { description: "print the JSON of pulumi preview" },
     summary: {
       value: "file",
       isPath: true,
-      description: "also write the verdict in Markdown; with --live, the plan guard judges too",
+      description:
+        "also write the verdict in Markdown; with --live or --base, the plan guard judges too",
     },
     verbose: { description: "also list the resources, and what does not change" },
     skipTypes: { description: "in a clone, do not check the types of changed TypeScript code" },
@@ -24,6 +29,11 @@ export const previewCommand = defineCommand({
     plugins: live,
     passphrase: live ? "required" : "stored",
   }),
-  examples: ["hybrid preview", "hybrid preview --live", "hybrid preview --diff -- --show-sames"],
+  examples: [
+    "hybrid preview",
+    "hybrid preview --base main",
+    "hybrid preview --live",
+    "hybrid preview --diff -- --show-sames",
+  ],
   load: () => import("./run"),
 });

@@ -18,7 +18,7 @@ import {
   refuseSecretsInClear,
   withoutProgramSettings,
 } from "../../../simulation/engine/dummyStack";
-import { offlinePreviewVariable } from "../../../config/run/simulatedRun";
+import { offlinePreviewVariable, offlineRuns } from "../../../config/run/simulatedRun";
 import { offlineEnvironment } from "../../../simulation/engine/offlineEnvironment";
 import { hostPlugins } from "../../../simulation/plugins/host";
 import { installPlugins, pluginHostVariable } from "../../../simulation/plugins/install";
@@ -30,12 +30,14 @@ import { migratesVariable } from "../../../migrations/steps";
 import { Progress } from "../../base/terminal/progress";
 import { readPlan } from "../../deploy/guard/readPlan";
 import { withEditedKeys } from "../../deploy/preview/editedKeys";
-import { readEvents } from "../../deploy/preview/events";
+import { isRejected, readEvents } from "../../deploy/preview/events";
 import { previewReport } from "../../deploy/preview/report";
 import { guardPlan } from "../../deploy/up/guard";
 import type { StackContext } from "../../stack/context";
 import { readStack } from "../../stack/readStack";
 import { packOf } from "../../stack/state/runEngine";
+import type { Revision } from "./base/revision";
+import { type Base, baseVerdict, comparedEvents, framedReport } from "./base/verdict";
 import { checkBeforePreview } from "./checks";
 import { offlineStackSalt } from "./offlineStack";
 import { serveRenderers } from "./renderers";
@@ -44,13 +46,22 @@ import { summaryOf } from "./summary";
 
 type Context = Pick<
   StackContext,
-  "directory" | "stack" | "interruption" | "terminal" | "pulumi" | "state" | "progress" | "prepare"
+  | "directory"
+  | "stack"
+  | "interruption"
+  | "terminal"
+  | "pulumi"
+  | "state"
+  | "progress"
+  | "prepare"
+  | "run"
 >;
 
 interface Run {
   readonly args?: readonly string[];
   readonly env?: NodeJS.ProcessEnv;
   readonly isLive?: boolean;
+  readonly base?: Base;
   readonly summaryFile: string | undefined;
 }
 
@@ -80,7 +91,7 @@ async function runPreview(
   context: Context,
   options: readonly string[],
   settings: Settings | undefined,
-  { args = [], env: givenEnv = process.env, isLive = false, summaryFile }: Run,
+  { args = [], env: givenEnv = process.env, isLive = false, base, summaryFile }: Run,
 ): Promise<number> {
   const { directory: root, stack, interruption, terminal, pulumi, progress } = context;
   interruption.throwIfAborted();
@@ -102,14 +113,14 @@ async function runPreview(
   // Standard output has only the result.
   const display = new Progress({ screen: terminal.streams.stderr });
   return await withTemporaryFolder("preview", async (folder) => {
-    const [log, facts] = [path.join(folder, "events.json"), path.join(folder, "facts.json")];
-    const isGuarded = isLive && summaryFile !== undefined;
+    const [log, factsFile] = [path.join(folder, "events.json"), path.join(folder, "facts.json")];
+    const isGuarded = base ? "deployed" in base : isLive && summaryFile !== undefined;
     const { code, stdout, stderr, output } = await display.phase(`previewing ${stack}`, () =>
       engine
         .with({
           env: {
             ...env,
-            [factsVariable]: facts,
+            [factsVariable]: factsFile,
             [migratesVariable]: "true",
             PULUMI_DEBUG_COMMANDS: "true",
             PULUMI_ENABLE_STREAMING_JSON_PREVIEW: "false",
@@ -117,9 +128,24 @@ async function runPreview(
         })
         .run([...command, "--event-log", log, ...(isGuarded ? ["--json", "--show-sames"] : [])]),
     );
-    const read = readEvents(textIfAny(log), parseFacts(textIfAny(facts)));
+    const facts = parseFacts(textIfAny(factsFile));
+    const logged = readEvents(textIfAny(log), facts);
+    const read = base ? comparedEvents(base, logged, facts) : logged;
     const isOfFile = isLive && !setsConfig(options);
-    const events = isOfFile ? await withEditedKeys({ pulumi, directory: root, stack }, read) : read;
+    const edited = isOfFile ? await withEditedKeys({ pulumi, directory: root, stack }, read) : read;
+    const today = new Date().toISOString();
+    // The pack rejects a plan only after the program has ended.
+    const isWhole = code === 0 || (base && isRejected(read) && read.errors.length === 0);
+    const plan = isGuarded && isWhole ? readPlan(stdout, { isRejected: code !== 0 }) : undefined;
+    const judged = plan && { plan, today, ...guardPlan(root, plan, today) };
+    // After a rejection, "accepted" would mislead.
+    const guarded = code === 0 || judged?.isRefused ? judged : undefined;
+    const quoted = guarded?.isRefused ? guarded.quoted : [];
+    const events = {
+      ...edited,
+      warnings: edited.warnings.filter((text) => !quoted.includes(text)),
+    };
+    const compared = base && baseVerdict(base, { events, facts, plan, today });
     const report = previewReport(
       stack,
       events,
@@ -129,28 +155,36 @@ async function runPreview(
       progress.isVerbose,
     );
     // Without any event, the engine has explained why it did not start.
-    terminal.show(report || (isGuarded ? stderr : output).trim());
+    const shown = report || (isGuarded ? stderr : output).trim();
+    terminal.show(compared ? framedReport(compared, shown) : shown);
     // The size of secrets is an estimate. The program, which prints this warning, has not started.
     const size = problems.find(({ label }) => label === "config");
     if (size && output.includes("argument list too long"))
       terminal.warn(formatProblem(size, stack));
-    if (summaryFile === undefined || interruption.aborted) return code;
-    const [today, plan] = [
-      new Date().toISOString(),
-      isGuarded && code === 0 ? readPlan(stdout) : undefined,
-    ];
-    const guarded = plan && { plan, today, ...guardPlan(root, plan, today) };
+    if (interruption.aborted) return code;
     if (guarded) terminal.show(`\n${guarded.text}`);
     const isAccepted = code === 0 && !guarded?.isRefused;
+    const result = isAccepted ? 0 : code || 1;
+    if (summaryFile === undefined) return result;
     // A section can be JSON text, and the settings have the values of encrypted ones.
     const written = Object.entries(config).map(([key, value]) => ({ [key]: parseSection(value) }));
     const sections = [written, settings?.apps, { helmValues: settings?.helmValues }];
     const hasEncrypted = encryptedPaths(file).length > 0;
     writeFileSync(
       summaryFile,
-      summaryOf({ stack, isLive, isAccepted, events, settings, sections, hasEncrypted, guarded }),
+      summaryOf({
+        stack,
+        isLive,
+        isAccepted,
+        events,
+        settings,
+        sections,
+        hasEncrypted,
+        guarded,
+        compared,
+      }),
     );
-    return isAccepted ? 0 : code || 1;
+    return result;
   });
 }
 
@@ -182,12 +216,14 @@ export async function previewRunningStack(
  * Previews a stack with the real engine and the policy pack, but with dummy secrets and simulated providers.
  * It needs no account, and the network only for the owner's charts.
  *
+ * @param revision whose deployment it compares with; by default an empty stack
  * @returns the exit code of `pulumi preview`
  */
 export async function offlinePreview(
   context: Context,
   options: readonly string[],
   summaryFile?: string,
+  revision?: Revision,
 ): Promise<number> {
   const { directory: root, stack, terminal } = context;
   const written = readStack(root, stack).text;
@@ -209,12 +245,19 @@ export async function offlinePreview(
   using plugins = await hostPlugins(work);
   const env = {
     ...offlineEnvironment(root, directories, process.env),
-    [offlinePreviewVariable]: "true",
+    [offlinePreviewVariable]: offlineRuns.empty,
     [pluginHostVariable]: String(plugins.port),
   };
 
   const configFile = path.join(work, `${stack}.config.yaml`);
   const salt = await offlineStackSalt(context, directories);
+  if (revision !== undefined) {
+    const head = { text, settings, salt, emptyState: directories.state };
+    const { withBase } = await import("./base/compare");
+    return await withBase(context, revision, head, (comparison) =>
+      runPreview(context, options, settings, { ...comparison, summaryFile }),
+    );
+  }
   replaceFile(configFile, withoutProgramSettings(dummyStackFile(text, salt, features, settings)));
   const code = await runPreview(context, options, settings, {
     args: ["--config-file", configFile],

@@ -4,14 +4,16 @@ import path from "node:path";
 import { messageOf } from "../../../base/messageOf";
 import { packageDirectory } from "../../../base/root";
 import { ConfigError } from "../../../config/problems/configError";
-import { exitCodes, UsageError } from "../../base/command/exitCodes";
+import { exitCodes, refuseSeveral, UsageError } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";
+import { findRevision } from "./base/revision";
 import { checkPolicyConfigFiles } from "./policyConfigFile";
 import { previewRunningStack, offlinePreview, outputOptions } from "./previewStack";
 import { refusedSummary, unfinishedSummary } from "./summary";
 
 type Options = Readonly<
-  Record<"live" | "diff" | "json" | "skipTypes", boolean> & { summary?: string | undefined }
+  Record<"live" | "diff" | "json" | "skipTypes", boolean> &
+    Partial<Record<"summary" | "base", string | undefined>>
 >;
 
 /** Previews a stack, and prints the duration. @returns the exit code of `pulumi preview` */
@@ -20,10 +22,13 @@ async function timedPreview(invocation: Invocation<Options>): Promise<number> {
   const flags = (["diff", "json"] as const).flatMap((name) => (options[name] ? `--${name}` : []));
   checkPolicyConfigFiles(args);
   const start = performance.now();
+  const revision =
+    options.base === undefined ? undefined : await findRevision(invocation, options.base);
   const code = await (options.live ? previewRunningStack : offlinePreview)(
     invocation,
     [...flags, ...args],
     options.summary,
+    revision,
   );
   const seconds = (performance.now() - start) / 1_000;
   // Standard output can be JSON for another program. A rejected preview ends with its findings.
@@ -76,6 +81,7 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
       "select a stack with --stack <name>",
     );
   }
+  refuseSeveral({ live: options.live, base: options.base });
   beginSummary(invocation);
   if (!options.skipTypes && (await hasTypeErrors(invocation))) return exitCodes.failure;
   try {

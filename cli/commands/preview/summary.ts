@@ -12,6 +12,7 @@ import {
 import { detailsOf, findingLines, isCostReport } from "../../deploy/preview/findings";
 import { previewReport } from "../../deploy/preview/report";
 import type { GuardResult } from "../../deploy/up/guard";
+import type { BaseVerdict } from "./base/verdict";
 import { valueHider } from "./hiddenValues";
 import { withoutDecrypted } from "../../../config/problems/decrypted";
 
@@ -25,7 +26,8 @@ export interface Verdict {
   readonly sections: unknown;
   /** Whether a setting of the stack file is encrypted. */
   readonly hasEncrypted: boolean;
-  /** Of a live preview that has passed. */
+  readonly compared?: BaseVerdict | undefined;
+  /** Of a preview against a state, if the program has ended. */
   readonly guarded?:
     | ({ readonly plan: Plan; readonly today: string } & Pick<GuardResult, "findings" | "advice">)
     | undefined;
@@ -50,6 +52,9 @@ const block = (title: string, text: string): string =>
 
 const heading = (stack: string, result: string): string =>
   `## Stack \`${stack.replaceAll(/[^\w./-]/g, "?")}\`: ${result}\n`;
+
+const withoutBase =
+  "This offline preview compares with an empty stack, and the plan guard has not run.";
 
 /** It stays if the command ends early. */
 export const unfinishedSummary = (stack: string): string =>
@@ -77,6 +82,7 @@ export function summaryOf({
   sections,
   hasEncrypted,
   guarded,
+  compared,
 }: Verdict): string {
   const hide = valueHider(sections, hasEncrypted);
   const others = events.findings.filter((finding) => !isCostReport(finding));
@@ -86,27 +92,30 @@ export function summaryOf({
       hide,
     ).join("\n");
   const cost = [
-    ...(guarded ? [costChange(planCost(guarded.plan, guarded.today))] : []),
+    ...(guarded && isLive ? [costChange(planCost(guarded.plan, guarded.today))] : []),
     ...events.findings.filter(isCostReport).map(detailsOf),
   ];
   const hasFailed = events.errors.length > 0 || (!isAccepted && !guarded && !isRejected(events));
-  const warnings = events.warnings.map((warning) => hide(warning, !ownWarning.test(warning)));
+  const hidden = (message: string): string => hide(message, !ownWarning.test(message));
+  const warnings = events.warnings.map(hidden);
+  // The guards of an offline preview have read no state of the real stack.
+  const refusals = compared && events.isRefusedByGuard ? events.errors.map(hidden) : [];
   const plain = { ...events, findings: [], errors: [], warnings };
   const text = [
     heading(stack, isAccepted ? "accepted" : "refused"),
-    isLive
-      ? ""
-      : "\nThis offline preview compares with an empty stack, and the plan guard has not run.\n",
-    block("Errors", hasFailed ? errorText(events.errors) : ""),
+    ...(compared?.opening ?? (isLive ? [] : [withoutBase])).map((line) => `\n${line}\n`),
+    block("Refused by a guard", refusals.join("\n")),
+    block("Errors", hasFailed && refusals.length === 0 ? errorText(events.errors) : ""),
     block("Violations", findings(true)),
     block("Plan guard", guarded ? hide(guarded.findings) + guarded.advice : ""),
     block("Cost", cost.join("\n")),
     block("Advisories", findings(false)),
     block("Plan", hasFailed ? "" : previewReport(stack, plain, {}, settings?.features, settings)),
+    block("Not compared", compared?.notCompared.join("\n") ?? ""),
     // The engine does not tell whose code has given a resource such a parent.
     block(
       "Resources in our components",
-      isLive && !hasFailed
+      (isLive || guarded) && !hasFailed
         ? resourceLines(
             events.changes.filter(({ group }) => ![ownersGroup, providersGroup].includes(group)),
           ).join("\n")

@@ -200,9 +200,10 @@ function asMigrated(steps: readonly Step[]): readonly Step[] {
 /**
  * Reads the output of `pulumi preview --json --show-sames`.
  *
+ * @param options `isRejected`: the caller knows that only the policy pack has failed the preview
  * @throws PlanError if it is another document, incomplete, or contains secrets
  */
-export function readPlan(text: string): Plan {
+export function readPlan(text: string, { isRejected = false } = {}): Plan {
   const value = parseJson(text);
   rejectOtherDocuments(value);
   const result = previewSchema.safeParse(value);
@@ -216,7 +217,7 @@ export function readPlan(text: string): Plan {
   }
   const { data } = result;
   rejectSecrets(text, data);
-  rejectIncomplete(data);
+  rejectIncomplete(isRejected ? { ...data, diagnostics: [] } : data);
   const byUrn = Map.groupBy(asMigrated(data.steps), ({ urn }) => urn);
   const [first] = data.steps;
   return {

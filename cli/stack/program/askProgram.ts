@@ -70,6 +70,7 @@ export function askProgram(
   directory: string,
   stack: string,
   ofStack: Entries,
+  env = process.env,
 ): ProgramAnswer | undefined {
   const project = yamlAt(path.join(directory, projectFile(directory)));
   const entry = entryOf(directory, project);
@@ -86,7 +87,7 @@ export function askProgram(
     {
       cwd: path.dirname(entry),
       env: {
-        ...process.env,
+        ...env,
         PULUMI_CONFIG: config,
         PULUMI_NODEJS_ROOT_DIRECTORY: directory,
         [simulatedVariable]: "true",

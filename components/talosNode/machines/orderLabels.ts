@@ -2,7 +2,7 @@ import { valueAt } from "../../../base/values";
 import { replacedNode } from "../../../config/run/replaceRun";
 import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { hasEngine } from "../../../base/pulumi/run";
-import { isInsideLab, isOfflinePreview } from "../../../config/run/simulatedRun";
+import { isInsideLab, isOfflineRun } from "../../../config/run/simulatedRun";
 import { deployedResources } from "../../../base/pulumi/stackState";
 import {
   deployedOrderLabels,
@@ -22,7 +22,7 @@ import type { VpsNodeSettings } from "../../../config/sections/settings";
 export async function serverOrderLabels(
   node: VpsNodeSettings,
 ): Promise<Readonly<Record<string, string>>> {
-  if (!hasEngine() || isOfflinePreview()) return statedOrderLabels(node);
+  if (!hasEngine() || isOfflineRun("empty") || isOfflineRun("base")) return statedOrderLabels(node);
   const resources = Object.values(await deployedResources());
   const hasServers = resources.some((entry) => valueAt(entry, "type") === resourceType.server);
   // The first servers of a lab stand for those that the owner has.

@@ -77,6 +77,7 @@ export const offlineModels: KubernetesModels = {
     autonamed: ["name"],
     replaceOnChange: ["name", "namespace"],
     importedInputs: ["name", "namespace", "chart", "version", "values"],
+    create: () => ({ outputs: { status: { revision: 1, status: "deployed" } } }),
   },
 };
 

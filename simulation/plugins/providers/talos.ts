@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import { messageOf } from "../../../base/messageOf";
 import type { MachineVendor } from "../../machine";
 import { machineVendors } from "../../machineVendors";
@@ -20,6 +19,7 @@ import { type AwaitApi, bootstrap } from "./talos/bootstrap";
 import { administratorKubeconfig, kubeconfig } from "./talos/kubeconfig";
 import { newMachineSecrets, secretsYaml } from "./talos/machineSecrets";
 import { type RetryOptions, retry, type TalosApi, targetOf } from "./talos/request";
+import { schematic } from "./talos/schematic";
 
 interface TalosOptions {
   readonly vendors?: readonly MachineVendor[];
@@ -125,15 +125,7 @@ export function talos(
       ),
       "talos:machine/bootstrap:Bootstrap": bootstrap(store, api, awaitApi),
       "talos:cluster/kubeconfig:Kubeconfig": kubeconfig(api),
-      "talos:imageFactory/schematic:Schematic": {
-        isStateOnly: true,
-        // The Image Factory computes the same id.
-        create: ({ inputs }) => ({
-          id: createHash("sha256")
-            .update(text(inputs["schematic"]) ?? "")
-            .digest("hex"),
-        }),
-      },
+      "talos:imageFactory/schematic:Schematic": schematic,
     }),
     functions: {
       "talos:machine/getConfiguration:getConfiguration": ({ args }) => generatedConfiguration(args),

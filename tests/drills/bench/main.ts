@@ -7,6 +7,7 @@ import { LabError } from "../../../lab/lab";
 import { exclusively } from "../../../lab/supervisor/supervisorSocket";
 import { type Bench, durationText, rounds } from "../harness/bench";
 import { currentCommit } from "../harness/runner/record";
+import { base } from "./baseTimes";
 import { commands } from "./commandTimes";
 import { firstRuns } from "./firstRuns";
 import { idleLab } from "./idleLab";
@@ -22,7 +23,7 @@ import { waiting } from "./waitingTimes";
 
 /* `make bench`: writes docs/development/benchmarks.md. With a name as its argument, it only prints the figures of that benchmark. */
 
-const onPage: readonly Bench[] = [readme, waiting, restore, preview, commands, status];
+const onPage: readonly Bench[] = [readme, waiting, restore, preview, base, commands, status];
 
 const onlyByName: readonly Bench[] = [policyPack, growth, idleLab, tests, ...firstRuns];
 

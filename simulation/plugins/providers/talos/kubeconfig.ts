@@ -33,7 +33,10 @@ export async function administratorKubeconfig({
   return stringify(document);
 }
 
-export function kubeconfig({ retrySeconds, ...api }: TalosApi): ResourceModel {
+export function kubeconfig({
+  retrySeconds,
+  ...api
+}: Pick<TalosApi, "kubeconfig" | "retrySeconds">): ResourceModel {
   return {
     isStateOnly: true,
     secretOutputs: ["kubeconfigRaw"],

@@ -1,10 +1,10 @@
-import type { Settings } from "../../config/sections/settings";
-import { HetznerCloud } from "../../simulation/hetzner/cloud";
-import { networkSettings } from "../../simulation/network/network";
-import { setUpOwnMachines } from "../../simulation/own/machines";
-import { setUpProxmox } from "../../simulation/proxmox/hostsOfStack";
-import { changeSetting } from "../../simulation/settings";
-import type { Store } from "../../simulation/store";
+import type { Settings } from "../config/sections/settings";
+import { HetznerCloud } from "./hetzner/cloud";
+import { networkSettings } from "./network/network";
+import { setUpOwnMachines } from "./own/machines";
+import { setUpProxmox } from "./proxmox/hostsOfStack";
+import { changeSetting } from "./settings";
+import type { Store } from "./store";
 
 function setUpHetzner(cloud: HetznerCloud, { nodes, sites: { vps } }: Settings): void {
   for (const node of nodes) {
