@@ -2,10 +2,12 @@ import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "
 import path from "node:path";
 import { parse } from "yaml";
 import { outputsIn } from "../base/pulumi/state";
+import { ignoreFolder } from "../cli/base/files/newFile";
 import type { Progress } from "../cli/base/terminal/progress";
 import { provideSnapshot } from "../cli/commands/preview/simulatedSnapshot";
+import { packOf } from "../cli/stack/project/kind";
 import { labDirectoryIn, labStack } from "../cli/stack/selectStack";
-import { packOf, runEngine } from "../cli/stack/state/runEngine";
+import { runEngine } from "../cli/stack/state/runEngine";
 import { PulumiCli, type PulumiResult } from "../base/pulumi/cli";
 import type { PulumiError } from "../base/pulumi/error";
 import { type PulumiOptions, runPulumi } from "../base/pulumi/process";
@@ -126,6 +128,7 @@ export class Lab {
     for (const subdirectory of [this.#stateDirectory, path.join(directory, "log")]) {
       mkdirSync(subdirectory, { recursive: true, mode: 0o700 });
     }
+    ignoreFolder(directory);
     installPlugins({ home, world: directory, plugins: "lab/plugins/main.ts" });
     this.#env = {
       [downloadsVariable]: "local",

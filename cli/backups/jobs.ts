@@ -1,6 +1,7 @@
 import { dnsBackupJob, dnsBackupPattern, dnsNamespace } from "../../components/galeraDns/names";
 import { etcdBackupNamespace, snapshotPattern } from "../../components/shared/uploads/etcdBackup";
 import { backupFolder } from "../../config/model/backups/destination";
+import { hasComponent } from "../../config/model/cluster/createdComponents";
 import { objectsJob, objectsSuffix } from "../../platform/backups/model/objects";
 import { backupNamespace } from "../../config/model/backups/volumeServers";
 import type { BucketSettings } from "../../config/sections/bucket";
@@ -36,7 +37,8 @@ export const platformJobs = {
   objects: {
     namespace: backupNamespace,
     name: objectsJob,
-    bucketOf: (settings) => backupFolder(settings, "objects"),
+    bucketOf: (settings) =>
+      hasComponent(settings, "Platform") ? backupFolder(settings, "objects") : undefined,
     pattern: `*${objectsSuffix}`,
   },
   vault: {

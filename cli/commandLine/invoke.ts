@@ -16,6 +16,8 @@ import { renewProxmoxTrust } from "../deploy/interview/proxmoxTrust";
 import type { Command, Invocation } from "../stack/command";
 import { extended, type StackContext } from "../stack/context";
 import { openContext } from "../stack/openContext";
+import { ignoreOwnFiles } from "../stack/project/ignoredFiles";
+import { isOrdinaryProject } from "../stack/project/kind";
 import { defaultStack, labStack, selectStack, stacksWithCluster } from "../stack/selectStack";
 
 /** The process in which a command runs. */
@@ -110,6 +112,14 @@ async function withProxmoxTrust(
   return hasChanged ? extended(invocation, invocation.open()) : invocation;
 }
 
+/** An ordinary Pulumi project does not ignore our files. */
+function keepOutOfGit({ directory, terminal }: Invocation<never>): void {
+  if (isOrdinaryProject(directory) && ignoreOwnFiles(directory))
+    terminal.note(
+      "note: .gitignore now lists the credentials and the other files that hybrid writes",
+    );
+}
+
 /** Hands a command its stack, and runs it. @returns its exit code */
 export async function invoke(parsed: ParsedCommand<Command>, own: Process): Promise<number> {
   const { needs, needsNewestState, onLab, stopsAtOnce, load } = parsed.definition;
@@ -126,6 +136,8 @@ export async function invoke(parsed: ParsedCommand<Command>, own: Process): Prom
     await invocation.prepare(labProgram ? { tools: [...needed.tools, "etcdctl"] } : needed);
   own.interruption.throwIfAborted();
   if (labProgram !== undefined) return startLabProgram(invocation, ...labProgram);
+  // Only a command with the passphrase writes secrets.
+  if (needed?.passphrase !== undefined) keepOutOfGit(invocation);
   if (stopsAtOnce) own.stopAtOnce();
   if (needsNewestState && invocation.stack !== labStack) await refuseOutdatedState(invocation);
   const { run } = await load();

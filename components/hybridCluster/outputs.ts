@@ -23,7 +23,8 @@ type Cluster = Readonly<
 /** The outputs of a cluster, with those of the components and the platform that exist so far. */
 export function outputsOf(cluster: Cluster, fixedSettings: Promise<FixedSettings>): StackOutputs {
   const { settings, auth } = cluster;
-  const { outputs, backups } = compositionOf(settings);
+  const { outputs, backups, components } = compositionOf(settings);
+  const created = { ...settings, components: [...components.values()] };
   const all = {
     fixedSettings,
     nodes: cluster.nodes,
@@ -31,7 +32,7 @@ export function outputsOf(cluster: Cluster, fixedSettings: Promise<FixedSettings
     kubeconfig: cluster.kubeconfig,
     talosconfig: cluster.talosconfig,
     mtu: cluster.mtu,
-    survival: failureImpactSummary(settings, platformOfSettings(settings)?.placedApps(settings)),
+    survival: failureImpactSummary(created, platformOfSettings(settings)?.placedApps(settings)),
     backups,
     backupIdentity: (settings.backup ?? settings.dns.backup) && backupIdentity(auth.keys),
     ...outputs,

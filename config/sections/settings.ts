@@ -424,6 +424,8 @@ export type Settings = CoreSettings & {
   readonly features?: readonly PlannedFeature[];
   /** The workers that the program adds as TalosNodes. Only the checks and the commands have them: see `allNodes`. */
   readonly addedWorkers?: CoreSettings["nodes"];
+  /** The classes of the components that a program creates, with "Platform". Only the commands have them: see `hasComponent`. */
+  readonly components?: readonly string[];
 };
 export type AppEntrySettings = Settings["apps"][number];
 export type NodeSettings = Settings["nodes"][number];

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { judgeFindings, type Judging } from "../../config/checks/common/judgeFindings";
+import { withComponents } from "../../config/model/cluster/createdComponents";
 import { ConfigError } from "../../config/problems/configError";
 import { withDeployedDatabases } from "../../migrations/platform/databases";
 import type { ReadState } from "../../base/pulumi/cli";
@@ -64,7 +65,7 @@ export function parseSettings(
   const all = [...found, ...judgeFindings(findings, judging), ...warnings];
   const errors = joinFileProblems(locate(all), { stack, file }, warn);
   if (settings === undefined || errors.length > 0) throw new ConfigError(errors, stack, file);
-  return settings;
+  return file.program ? withComponents(settings, file.program.components) : settings;
 }
 
 export function printWarning(message: string): void {

@@ -1,14 +1,28 @@
-import { mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { programFiles, projectContent } from "../../cli/backups/state/projectContent";
+import { checksFor } from "../../cli/health/doctor";
+import { platformParts } from "../../cli/health/status/platformParts";
+import { ignoreOwnFiles } from "../../cli/stack/project/ignoredFiles";
 import { programOf, readStack } from "../../cli/stack/readStack";
 import { wordCommandForCode } from "../../config/problems/wording";
+import { inventoryOf } from "../../platform/backups/model/inventory";
 import { exampleInput } from "../support/examples";
 import { linkPackages } from "../support/ownProject";
-import { runHybrid } from "../support/runHybrid";
+import { runHybrid, fakeContext } from "../support/runHybrid";
 
 const written = exampleInput("one-vps");
 const worker = { name: "build-0", site: "vps", role: "worker", serverType: "cx33" };
+const bucket = { bucket: "backups", endpoint: "https://s3.example.net" };
 const imports = `import * as pulumi from "@pulumi/pulumi";
 import { HybridCluster, loadConfig, TalosNode, Vault } from "hybrid";
 const settings = ${JSON.stringify(written)};`;
@@ -152,4 +166,61 @@ it("renders a program without a stack, and reports its problems in the words of 
   expect(refused.stderr).toMatch(
     /^The settings have 1 problem:\n {2}settings\.nodes\[0\]\.serverType: /,
   );
+});
+
+it("backs up what the program needs, and names what a backup would lack", async () => {
+  write({
+    "project/Pulumi.yaml": "name: infra\nruntime: nodejs\n",
+    "project/package.json": "{}",
+    "project/src/types.ts": "export type Email = string;",
+    "project/data/email.txt": "me@example.org",
+    "project/data/unused.txt": "",
+    "project/charts/own/Chart.yaml": "name: own",
+    "project/keys/token.txt": "",
+    "shared.ts": 'export const name = "demo";',
+    "project/index.ts": `${imports}
+      import { readFileSync } from "node:fs";
+      import * as k8s from "@pulumi/kubernetes";
+      import { name } from "../shared";
+      readFileSync("keys/token.txt");
+      const certificates = { email: readFileSync("data/email.txt", "utf8") };
+      new HybridCluster(name, { settings: { ...settings, certificates, backup: ${JSON.stringify(bucket)} } });
+      new k8s.helm.v4.Chart("own", { chart: "./charts/own" });`,
+  });
+  const context = fakeContext({ directory: path.join(directory, "project"), stack: "dev" });
+  const { files } = projectContent(context.directory, programFiles(context.directory, "dev"));
+  expect(Object.keys(files).toSorted()).toEqual([
+    "charts/own/Chart.yaml",
+    "data/email.txt",
+    "index.ts",
+    "package.json",
+    "src/types.ts",
+  ]);
+  const check = checksFor(context.settings).find(({ name }) => name === "program-files");
+  expect(await check?.run(context)).toMatchObject([
+    {
+      outcome: "problem",
+      seen: expect.stringMatching(/needs keys\/token\.txt.*\.\.\/shared\.ts/) as unknown,
+    },
+  ]);
+
+  // This program creates only the cluster, so no command may count on Vault or on a backup job.
+  const { settings } = context;
+  expect(
+    platformParts(settings)
+      .map(({ name }) => name)
+      .join(),
+  ).not.toMatch(/vault|secrets|backup/);
+  expect(inventoryOf(settings).map(({ name, backup }) => [name, backup.by === "nothing"])).toEqual([
+    ["state and project", false],
+    ["etcd", true],
+  ]);
+});
+
+it("keeps the credentials of an ordinary project out of Git, once", () => {
+  write({ ".gitignore": "/bin/\r\n/keys/" });
+  expect([ignoreOwnFiles(directory), ignoreOwnFiles(directory)]).toEqual([true, false]);
+  const lines = readFileSync(path.join(directory, ".gitignore"), "utf8").split(/\r?\n/);
+  expect(lines).toEqual(expect.arrayContaining(["/bin/", "kubeconfig", "talosconfig"]));
+  expect(lines.filter((line) => line === "/keys/")).toHaveLength(1);
 });

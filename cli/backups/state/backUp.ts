@@ -5,11 +5,11 @@ import { withFilesBeside } from "../../../config/file/filesBeside";
 import { messageOf } from "../../../base/messageOf";
 import type { StackInfo } from "../../../base/pulumi/cli";
 import { isEmpty, parseState, pendingOperations } from "../../../base/pulumi/state";
-import { sharedStackFileAt } from "../../../platform/stackFile/stackFile";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { StackContext } from "../../stack/context";
 import { projectFile, projectName, stackFileOf } from "../../stack/project/pulumiFiles";
 import { readLossy } from "../../../base/text";
+import { readStack } from "../../stack/readStack";
 import { firstNames } from "../../stack/texts";
 import type { Archive } from "./archive";
 import { authenticated, passphrasesOf } from "./authentication";
@@ -18,7 +18,7 @@ import type { Descent } from "./descent";
 import { type Destination, destinationsOf, stackSettings } from "./destinations";
 import { type Stock, stockAt } from "./newest";
 import { nextGeneration } from "./nextGeneration";
-import { projectContent, projectLimitBytes } from "./projectContent";
+import { omissionRule, programFiles, projectContent } from "./projectContent";
 import { lastingSettings, type StateBackupSettings } from "./settings";
 import { removeExpired, uploadVerified } from "./upload";
 
@@ -46,9 +46,13 @@ export interface BackupOutcome {
 }
 
 /** The files that the stack file names. A fault of one must not prevent the backup of the state. */
-function filesBeside(file: string, log: (line: string) => void): Readonly<Record<string, string>> {
+function filesBeside(
+  directory: string,
+  stack: string,
+  log: (line: string) => void,
+): Readonly<Record<string, string>> {
   try {
-    const { texts, locate } = withFilesBeside(path.dirname(file), sharedStackFileAt(file).sections);
+    const { texts, locate } = withFilesBeside(directory, readStack(directory, stack).sections);
     const unread = locate([]).filter(({ label }) => label === undefined);
     for (const { path: key, message } of unread)
       log(`not in the backup: hybrid:${key}: ${message}`);
@@ -72,7 +76,7 @@ export function stackFiles(directory: string, stack: string, log: (line: string)
     (name) => [name, readLossy(path.join(directory, name))] as const,
   );
   return {
-    ...(existsSync(stackFile) && filesBeside(stackFile, log)),
+    ...(existsSync(stackFile) && filesBeside(directory, stack, log)),
     ...Object.fromEntries(texts),
   };
 }
@@ -87,7 +91,7 @@ function warningsOf({ stack, content }: Archive): readonly string[] {
   const { omitted } = content;
   if (omitted.length === 0) return [];
   return [
-    `${stack}: the backup lacks ${firstNames(omitted)}: it takes no links, and at most ${projectLimitBytes / 1e6} MB of the project. Fix: keep these files in Git`,
+    `${stack}: the backup lacks ${firstNames(omitted)}: ${omissionRule}. Fix: keep these files in Git`,
   ];
 }
 
@@ -174,7 +178,7 @@ export async function backUpStack(
     state: text,
     pulumiVersion,
     files: stackFiles(directory, stack.name, log),
-    content: projectContent(directory),
+    content: projectContent(directory, programFiles(directory, stack.name)),
   };
   for (const doubt of stocks.flatMap((stock) => stock.doubt ?? []))
     log(`warning: ${stack.name}: the state may be outdated: ${doubt}`);

@@ -1,9 +1,13 @@
 import { lstatSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { packageDirectory } from "../../../base/root";
+import { staysInside } from "../../../config/file/projectFile";
 import { tryRead } from "../../base/files/tryRead";
+import { keysFolder } from "../../stack/passphrase";
+import { isOrdinaryProject } from "../../stack/project/kind";
 import { npmrcName } from "../../stack/project/npmrc";
 import { projectFiles } from "../../stack/project/templates";
+import { programOf } from "../../stack/readStack";
 import type { ProjectContent } from "./archive";
 import { hybridSource } from "./hybridSource";
 
@@ -29,20 +33,66 @@ function filesAt(directory: string, name: string): readonly string[] {
   );
 }
 
+const source = /\.[cm]?[jt]s$|tsconfig.*\.json$/;
+
+/** What the commands and the compiler write, and the keys. */
+const generatedFolder =
+  /^(\..*|node_modules|backups|bin|coverage|dist|etcd-snapshots|export|keys)$/;
+
+/** The sources of an own program. The compiler also needs those that have only types, and which no run loads. */
+const sourcesBelow = (directory: string, folder = ""): readonly string[] =>
+  readdirSync(path.join(directory, folder), { withFileTypes: true }).flatMap((entry) => {
+    const name = path.posix.join(folder, entry.name);
+    if (!entry.isDirectory()) return source.test(name) ? [name] : [];
+    const isGenerated =
+      folder === "" ? generatedFolder.test(name) : otherFolders.includes(entry.name);
+    return isGenerated ? [] : sourcesBelow(directory, name);
+  });
+
 /** Git restores the other files of a clone. */
-function namesIn(directory: string): readonly string[] {
+function namesIn(directory: string, used: readonly string[]): readonly string[] {
+  const isOwnProgram = used.length > 0 || isOrdinaryProject(directory);
   const ofPackage = (): readonly string[] => [
     ...Object.keys(projectFiles).filter((name) => name !== "Pulumi.yaml"),
-    ...readdirSync(directory).filter((name) => /\.[cm]?[jt]s$/.test(name)),
+    ...(isOwnProgram
+      ? sourcesBelow(directory)
+      : readdirSync(directory).filter((name) => source.test(name))),
     "policies",
   ];
-  const names = [...ownFiles, "custom", ...(directory === packageDirectory ? [] : ofPackage())];
+  const names = [
+    ...ownFiles,
+    "custom",
+    ...used,
+    ...(directory === packageDirectory ? [] : ofPackage()),
+  ];
   return [...new Set(names.flatMap((name) => filesAt(directory, name)))];
 }
 
-/** The code and the settings of a project. Above the limit, it omits the largest files of its folders. */
-export function projectContent(directory: string, limitBytes = projectLimitBytes): ProjectContent {
-  const found = namesIn(directory)
+/** The files that the program of a stack loads, reads or names, relative to the project. None with a stack file. */
+export function programFiles(directory: string, stack: string): readonly string[] {
+  try {
+    return (programOf(directory, stack)?.files ?? []).map((file) => path.relative(directory, file));
+  } catch {
+    // A program that does not run must not prevent the backup of the state.
+    return [];
+  }
+}
+
+/**
+ * The code and the settings of a project. Above the limit, it omits the largest files of its folders.
+ *
+ * @param used the result of `programFiles`. A restore writes only into the project, and never into `keys/`
+ */
+export function projectContent(
+  directory: string,
+  used: readonly string[] = [],
+  limitBytes = projectLimitBytes,
+): ProjectContent {
+  const omitted = used.filter((name) => !staysInside(name) || name.startsWith(`${keysFolder}/`));
+  const found = namesIn(
+    directory,
+    used.filter((name) => name !== "" && !omitted.includes(name)),
+  )
     .map((name) => ({ name, status: lstatSync(path.join(directory, name)) }))
     .toSorted(
       (a, b) =>
@@ -50,7 +100,6 @@ export function projectContent(directory: string, limitBytes = projectLimitBytes
         a.status.size - b.status.size,
     );
   const files: Record<string, ProjectContent["files"][string]> = {};
-  const omitted: string[] = [];
   let free = limitBytes;
   for (const { name, status } of found) {
     // A link can lead to `keys/`.
@@ -64,4 +113,14 @@ export function projectContent(directory: string, limitBytes = projectLimitBytes
     files[name] = { base64: content.toString("base64"), isExecutable: (status.mode & 0o100) !== 0 };
   }
   return { hybrid: hybridSource(directory), files, omitted };
+}
+
+/** Why a backup lacks files. */
+export const omissionRule = `it takes only files of the project outside ${keysFolder}/, no links, and at most ${projectLimitBytes / 1e6} MB`;
+
+/** The files that the program of a stack needs, and that a backup would lack. */
+export function missingProgramFiles(directory: string, stack: string): readonly string[] {
+  const used = programFiles(directory, stack);
+  const isUsed = (name: string): boolean => used.some((own) => `${name}/`.startsWith(`${own}/`));
+  return used.length === 0 ? [] : projectContent(directory, used).omitted.filter(isUsed);
 }

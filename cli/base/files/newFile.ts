@@ -1,4 +1,5 @@
 import { chmodSync, lstatSync, statSync } from "node:fs";
+import path from "node:path";
 import { replaceFile } from "../../../base/replaceFile";
 
 /** Also true for a link without a target. */
@@ -18,4 +19,9 @@ export function rewriteFile(file: string, text: string | Buffer): void {
   replaceFile(file, text, mode);
   // The umask has applied to the new file.
   chmodSync(file, mode);
+}
+
+/** Lets a folder ignore itself, whatever the `.gitignore` of the project says. */
+export function ignoreFolder(folder: string): void {
+  createFile(path.join(folder, ".gitignore"), "*\n");
 }

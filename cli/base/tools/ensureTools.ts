@@ -3,6 +3,7 @@ import { isInsideLab, isSimulated } from "../../../config/run/simulatedRun";
 import { projectDirectory } from "../../../base/root";
 import { shellWord } from "../../../base/shell";
 import { newestTalos } from "../../../catalog/talosVersions";
+import { ignoreFolder } from "../files/newFile";
 import { Progress } from "../terminal/progress";
 import { installEtcdutl, installTalosctl } from "./clusterTools";
 import { install } from "./install";
@@ -54,6 +55,7 @@ export async function ensureTools(
   { progress = new Progress({ screen: process.stderr }), talosVersions }: Options = {},
 ): Promise<void> {
   const directory = path.join(projectDirectory(), ".tools");
+  if (names.length > 0) ignoreFolder(directory);
   const installation = { directory, env: process.env, interruption, progress };
   for (const name of names) if (!followsTalos(name)) await install(toolOf(name), installation);
   putOnPath();

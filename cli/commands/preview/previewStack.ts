@@ -27,6 +27,7 @@ import { withTemporaryFolder } from "../../../base/temporaryFolder";
 import { installerVariable } from "../../../base/render/installer";
 import { replaceFile } from "../../../base/replaceFile";
 import { migratesVariable } from "../../../migrations/steps";
+import { ignoreFolder } from "../../base/files/newFile";
 import { Progress } from "../../base/terminal/progress";
 import { readPlan } from "../../deploy/guard/readPlan";
 import { withEditedKeys } from "../../deploy/preview/editedKeys";
@@ -34,8 +35,8 @@ import { isRejected, readEvents } from "../../deploy/preview/events";
 import { previewReport } from "../../deploy/preview/report";
 import { guardPlan } from "../../deploy/up/guard";
 import type { StackContext } from "../../stack/context";
+import { packOf } from "../../stack/project/kind";
 import { readStack } from "../../stack/readStack";
-import { packOf } from "../../stack/state/runEngine";
 import type { Revision } from "./base/revision";
 import { type Base, baseVerdict, comparedEvents, framedReport } from "./base/verdict";
 import { checkBeforePreview } from "./checks";
@@ -236,6 +237,7 @@ export async function offlinePreview(
     setsConfig: setsConfig(options),
   });
   const work = path.join(root, ".lab", "preview");
+  ignoreFolder(work);
   const directories = { home: path.join(work, "home"), state: path.join(work, "stacks", stack) };
   const world = new Store(installPlugins(directories));
   world.transaction(() => {

@@ -6,6 +6,7 @@ import { ensureIdentity } from "../../backups/keys";
 import { localRemote } from "../../backups/state/settings";
 import { UsageError } from "../../base/command/exitCodes";
 import { createFile, isTaken, rewriteFile } from "../../base/files/newFile";
+import { unignoredIn } from "../../stack/project/ignoredFiles";
 import {
   allowedGit,
   allowGitSetting,
@@ -53,7 +54,7 @@ export interface Written {
   readonly todos: readonly string[];
 }
 
-function todoFor(directory: string, name: string, wanted: string): readonly string[] {
+function todoFor(directory: string, name: string): readonly string[] {
   if (name === npmrcName) {
     return ["root", "all"].includes(allowedGit(directory) ?? "")
       ? []
@@ -64,10 +65,7 @@ function todoFor(directory: string, name: string, wanted: string): readonly stri
   const file = path.join(directory, name);
   const text = existsSync(file) ? readLossy(file).replaceAll("\r\n", "\n") : "";
   if (name === ".gitignore") {
-    const present = text.split("\n").map((line) => line.trim());
-    const lacking = wanted
-      .split("\n")
-      .filter((line) => /^[^#]/.test(line) && !present.includes(line));
+    const lacking = unignoredIn(directory);
     return lacking.length === 0
       ? []
       : [`.gitignore was kept. Add these lines: ${lacking.join(" ")}`];
@@ -95,7 +93,7 @@ export function writeProjectFiles(directory: string): Written {
   const completed = completeNpmrc(directory) ? [`${allowGitSetting} into ${npmrcName}`] : [];
   return {
     created: [...created.map(([name]) => name), ...completed],
-    todos: files.flatMap(([name, text]) => todoFor(directory, name, text)),
+    todos: files.flatMap(([name]) => todoFor(directory, name)),
   };
 }
 

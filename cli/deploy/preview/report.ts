@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { worksWithoutTunnels } from "../../../components/talosNode/machineConfig/lanRules";
+import { hasComponent } from "../../../config/model/cluster/createdComponents";
 import type { PlannedFeature } from "../../../config/model/plans/plan";
 import { type JsonObject, objectAt, templateText, textAt } from "../../../base/json";
 import { hasSite } from "../../../config/model/nodes/topology";
@@ -190,7 +191,8 @@ export function previewReport(
   const cost = findings.filter(isCostReport).map(detailsOf);
   const hasRaft =
     textAt(outputs, "fixedSettings", "vault.storage.backend") !== "postgresql" &&
-    !settings?.vault.external;
+    !settings?.vault.external &&
+    hasComponent(settings ?? {}, "Vault");
   const members = [...(hasGalera ? ["Galera"] : []), ...(hasRaft ? ["Vault"] : [])];
   const survival = objectAt(outputs, "survival");
   const isSame =

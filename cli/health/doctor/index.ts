@@ -17,6 +17,7 @@ import { type AskMachines, askMachines, machineDisks, machines } from "./machine
 import { pins } from "./pins";
 import { placeholders } from "./placeholders";
 import { prices } from "./prices";
+import { programFiles } from "./programFiles";
 import { proxmoxHosts } from "./proxmoxHosts";
 import { proxmoxToken } from "./proxmoxToken";
 import { reachability } from "./reachability";
@@ -71,6 +72,7 @@ export const checksFor = (settings: Settings, sources?: string): readonly Check[
   ...coreChecks(hasVendor(settings, "nobody")).filter(
     ({ site }) => site === undefined || hasAccountAt(settings, site),
   ),
+  ...(settings.components === undefined ? [] : [programFiles]),
   ...(settings.features ?? []).flatMap(
     ({ key }) => (featureFile(key, "doctor", sources) as readonly Check[] | undefined) ?? [],
   ),

@@ -1,17 +1,10 @@
-import { appendFileSync, existsSync, mkdirSync } from "node:fs";
+import { appendFileSync, mkdirSync } from "node:fs";
 import path from "node:path";
 import type { RunOptions, RunResult } from "../../../base/processes";
 import { runPulumi } from "../../../base/pulumi/process";
-import { isPackage, packageDirectory } from "../../../base/root";
 import type { StackContext } from "../context";
+import { packOf } from "../project/kind";
 import { causeOf, EngineSteps } from "./engineOutput";
-
-/** The folder of the policy pack. A project of `hybrid init` has its own, and any other one uses that of the package. */
-export function packOf(directory: string): string {
-  const has = (name: string): boolean => existsSync(path.join(directory, name));
-  const usesPackage = !has("policies/start.js") && (isPackage || has("node_modules/hybrid"));
-  return usesPackage ? path.join(packageDirectory, "policies") : "policies";
-}
 
 /** Options of a Pulumi run with the policy pack. */
 export const policyPack = ({ directory }: Pick<StackContext, "directory">): readonly string[] => [

@@ -6,6 +6,7 @@ import {
   topologyOf,
   type TopologySettings,
 } from "../nodes/topology";
+import { hasComponent } from "./createdComponents";
 
 /** Nodes and connections that have failed. */
 export interface Failure {
@@ -50,6 +51,7 @@ type ImpactSettings = Omit<TopologySettings, "nodes"> & {
     /** Default: one on each VPS. */
     readonly nameServers?: readonly { readonly node: string }[];
   };
+  readonly components?: readonly string[];
   readonly vault?: { readonly storage: { readonly backend: string }; readonly external?: unknown };
 };
 
@@ -140,7 +142,10 @@ export function describeImpact(settings: ImpactSettings, impact: FailureImpact):
   const { etcdHasQuorum, ingressOn, homeIngressOn, databaseIsWritable } = impact;
   const hasPodsAt = (site: Site): boolean =>
     settings.nodes.some((node) => node.site === site && isUntainted(node));
-  const hasRaft = settings.vault?.storage.backend !== "postgresql" && !settings.vault?.external;
+  const hasRaft =
+    hasComponent(settings, "Vault") &&
+    settings.vault?.storage.backend !== "postgresql" &&
+    !settings.vault?.external;
   const hasMembers = hasRaft || (settings.dns?.zones.length ?? 0) > 0;
   const servedOn = (names: readonly string[], address?: string): string =>
     names.length > 0 ? `on ${address ?? names.join(", ")}` : "DOWN";

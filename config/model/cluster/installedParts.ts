@@ -4,6 +4,7 @@ import { machineVolumes } from "../../../catalog/localPath";
 import { type Exports, exportsOf, wantsBackup } from "../storage/shares";
 import { backupNamespace } from "../backups/volumeServers";
 import type { PlannedPods, PlannedRelease } from "../plans/plan";
+import { hasComponent } from "./createdComponents";
 import { podsOfPlan } from "./pods";
 import type { CoreSettings, Settings, Site } from "../../sections/settings";
 import { sharesNamespace } from "../../sections/sharedStorage";
@@ -19,7 +20,7 @@ export type InstallationSettings = ValidParts<
     "nodes" | "dns" | "vault" | "inference" | "apps" | "appBackups" | "sharedStorage" | "shares"
   >
 > &
-  Pick<Settings, "features">;
+  Pick<Settings, "features" | "components">;
 
 /** A release of the core has no values: the program enables exactly the workloads that have a size. */
 export type InstalledRelease = Pick<PlannedRelease, "chart"> &
@@ -61,15 +62,15 @@ const cluster: InstalledPart = {
     charts.hcloudCsi.namespace,
     charts.proxmoxCsi.namespace,
   ],
-  releases: releasesOf(
-    charts.cilium,
-    charts.localPath,
-    charts.certManager,
-    charts.externalSecrets,
-    charts.sealedSecrets,
-    charts.reloader,
-  ),
+  releases: releasesOf(charts.cilium, charts.localPath, charts.certManager),
   pods: [{ name: "CoreDNS", placement: "vps", size: containers.coreDns, replicas: 2 }],
+};
+
+/** The component Vault installs these, also with an external server. */
+const secretsPart: InstalledPart = {
+  namespaces: [],
+  releases: releasesOf(charts.externalSecrets, charts.sealedSecrets, charts.reloader),
+  pods: [],
 };
 
 /** The CSI driver of each site with servers or VMs. Without nodes, those of both sites. */
@@ -163,16 +164,18 @@ const sharesPart: InstalledPart = { namespaces: [sharesNamespace], releases: [],
 /** The parts that a stack installs: the core, DNS and inference if they are on, and the enabled features. */
 export function installedParts(settings: InstallationSettings): readonly InstalledPart[] {
   const { dns, inference, vault, features = [] } = settings;
+  const hasVault = hasComponent(settings, "Vault");
   return [
     cluster,
+    ...(hasVault ? [secretsPart] : []),
     ...storageParts(settings),
     ...(machinesWithVolumes(settings).length > 0 ? [machineVolumesPart] : []),
     ...(dns?.zones?.length === 0 || dns === undefined
       ? []
       : [dnsPart(settings), nameServerPart(settings)]),
     ...(dns?.provider === undefined ? [] : [dnsProviderPart]),
-    ...(vault?.external === undefined ? [vaultPart(settings)] : []),
-    ...(vault?.csi === true ? [csiPart] : []),
+    ...(hasVault && vault?.external === undefined ? [vaultPart(settings)] : []),
+    ...(hasVault && vault?.csi === true ? [csiPart] : []),
     ...(inference?.hostname === undefined ? [] : [inferencePart(settings)]),
     ...(settings.apps?.some(isHomeOnly) ? [homeAccessPart] : []),
     ...(settings.appBackups === undefined ? [] : [backupPart]),

@@ -8,6 +8,7 @@ import {
   smtpPasswordKey,
   type VaultSecretKey,
 } from "../../names/coreSecrets";
+import { hasComponent } from "./createdComponents";
 
 const unsealSecrets: Readonly<
   Record<Settings["vault"]["unseal"]["by"], readonly VaultSecretKey[]>
@@ -29,6 +30,7 @@ interface SecretConsumers {
   readonly appBackups?: unknown;
   readonly smtp?: { readonly username?: unknown } | undefined;
   readonly features?: Settings["features"] | undefined;
+  readonly components?: readonly string[];
   readonly vault?:
     | {
         readonly unseal?: { readonly by?: keyof typeof unsealSecrets | undefined } | undefined;
@@ -82,7 +84,7 @@ export function neededCoreSecrets(settings: SecretConsumers): readonly SecretSpe
   const isNeeded = ({ site }: SecretSpec): boolean =>
     site === undefined || sites.length === 0 || hasAccountAt(settings, site);
   const keys = [
-    ...secretKeys,
+    ...secretKeys.filter((key) => hasComponent(settings, "Vault") || !key.startsWith("sealing")),
     ...(backup ? backupSecretKeys : []),
     ...vault,
     ...(settings.dns?.provider === undefined ? [] : ["dnsToken"]),

@@ -1,3 +1,4 @@
+import { hasComponent } from "../../../config/model/cluster/createdComponents";
 import type { App } from "../../apps/model/app";
 import { appsIn } from "../../apps/model/resolved";
 import { inheritedBackupsOf } from "../../apps/model/sharedDirectories";
@@ -153,10 +154,12 @@ const modelData = ({ inference }: Settings): DataEntry => ({
 const coreData = (settings: Settings): readonly DataEntry[] => [
   stateData(settings),
   etcdData(settings),
-  vaultData(settings),
+  ...(hasComponent(settings, "Vault") ? [vaultData(settings)] : []),
   ...(settings.dns.zones.length > 0 ? [dnsData(settings)] : []),
   ...appsIn(settings).flatMap((app) => appData(app, settings)),
-  ...(settings.backup === undefined ? [] : [otherClaims(settings), objectData(settings)]),
+  ...(settings.backup !== undefined && hasComponent(settings, "Platform")
+    ? [otherClaims(settings), objectData(settings)]
+    : []),
   ...exportData(settings),
   ...(settings.inference.hostname === undefined ? [] : [modelData(settings)]),
 ];

@@ -74,7 +74,7 @@ describe("the project in a backup", () => {
   it("omits links, and above the limit the largest files of folders", () => {
     write({ "index.ts": "123456", "custom/a": "1", "custom/b": "12345", "keys/secret": "" });
     symlinkSync("../keys/secret", path.join(directory, "custom/link"));
-    const { files, omitted } = projectContent(directory, 10);
+    const { files, omitted } = projectContent(directory, [], 10);
     expect([Object.keys(files), omitted]).toEqual([
       ["index.ts", "custom/a"],
       ["custom/b", "custom/link"],

@@ -10,6 +10,7 @@ import {
 } from "../../../../components/vault/secrets/serviceSecret";
 import { servicesMountOf } from "../../../../components/vault/external";
 import type { Secret } from "../../../../base/kubernetes/kinds/builtIn";
+import { hasComponent } from "../../../../config/model/cluster/createdComponents";
 import { conditionOf } from "../../../stack/cluster/objects";
 import { ok } from "../../checks/check";
 import type { ClusterCheck } from "../check";
@@ -35,6 +36,8 @@ const noOperator = {
 /** The objects are those of a generated key of the model API. */
 export const vault: ClusterCheck = {
   title: "reading a secret from Vault",
+  lacking: (settings) =>
+    hasComponent(settings, "Vault") ? undefined : ["vault", "the program creates no Vault"],
   run: async ({ sandbox, settings }) => {
     for (const name of Object.values(secretStoreNames)) {
       const store = await sandbox.get(`/apis/${externalSecretsApi}/clustersecretstores/${name}`);
