@@ -12,6 +12,8 @@ import { baseSections, type Change, generatedChanges, refusedChanges } from "./c
 const knownDifferences: readonly (readonly [RegExp, string])[] = [
   // The simulation has no real address of a server.
   [/\b127\.\d+\.\d+\.\d+\b|<[^>]*address[^>]*>/g, "<address>"],
+  // The value is the time at which the API server has stored another object. The object changes on both sides.
+  [/metadata\.annotations\["hybrid\.cluster\/attempt"\], /g, ""],
 ];
 
 /** The report and the plan guard, as lines that each start with the title of their section. */
