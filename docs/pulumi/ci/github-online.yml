@@ -58,9 +58,11 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
+          # The checkout of a pull request is its merge commit, whose first parent is the base.
+          fetch-depth: 2
       - uses: actions/setup-node@v6
         with:
           node-version: "26"
           cache: npm
       - run: npm ci --allow-git=root && printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
-      - run: hybrid preview --stack "$STACK" --summary "$GITHUB_STEP_SUMMARY"
+      - run: hybrid preview --stack "$STACK" --base HEAD^1 --summary "$GITHUB_STEP_SUMMARY"

@@ -41,7 +41,9 @@ fork:
     # GitLab gives each line all variables. The installation gets only these.
     - env -i PATH="$PATH" HOME="$HOME" npm ci --allow-git=root
     - export PATH=$PWD/.tools/bin:$PWD/node_modules/.bin:$PATH
-    - hybrid preview --stack "$STACK" --summary summary.md
+    # Only a pipeline of merged results has the first variable.
+    - git fetch --depth 1 origin "${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}"
+    - hybrid preview --stack "$STACK" --base FETCH_HEAD --summary summary.md
   artifacts:
     when: always
     expose_as: verdict

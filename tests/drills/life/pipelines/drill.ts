@@ -70,6 +70,7 @@ async function jobs(context: DrillContext, api: string, notes: readonly string[]
     CI_API_V4_URL: api,
     CI_PROJECT_ID: "3",
     CI_MERGE_REQUEST_IID: "7",
+    CI_MERGE_REQUEST_DIFF_BASE_SHA: "base",
   };
   const github = (name: string, event: string) =>
     runner.run(githubSteps(`github-${name}.yml`, event, contexts));
@@ -111,6 +112,9 @@ async function jobs(context: DrillContext, api: string, notes: readonly string[]
   const recipients = [await identityToRecipient(await generateX25519Identity())];
   await push(stackFile, { "backup.yaml": JSON.stringify({ remote: "gdrive:state", recipients }) });
 
+  await runner.markBase();
+  await push(stackFile.replace("www.", "shop."));
+
   const hasVerdict = (expected: RegExp): void => {
     const summary = readFileSync(runner.at("job", "summary.md"), "utf8");
     context.check(
@@ -126,8 +130,9 @@ async function jobs(context: DrillContext, api: string, notes: readonly string[]
     "GitLab: a fork": () => gitlab("online", "fork", {}),
   })) {
     await job(name, start, 0, /EUR|€/);
-    hasVerdict(/accepted[^]*empty stack[^]*EUR a month/);
+    hasVerdict(/accepted\s+Monthly cost, net: .*\(\+0\.00 EUR\)[^]*shop\./);
   }
+  await push(stackFile);
   await job("GitHub: a push deploys", () => github("state-backup", "push"), 0, /main: deployed/, 1);
   // The example has no bucket.
   await job("GitHub: the check of the backups", () => github("copies", "schedule"), 1, /etcd/);

@@ -62,6 +62,7 @@ export function githubSteps(file: string, event: string, contexts: Variables): r
       env: mapped(
         {
           GITHUB_EVENT_NAME: event,
+          GITHUB_BASE_REF: ["pull_request", "fork"].includes(event) ? "main" : "",
           ...objectAt(workflow, "env"),
           ...objectAt(job, "env"),
           ...objectAt(step, "env"),

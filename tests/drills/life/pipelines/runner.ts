@@ -42,6 +42,11 @@ export class Runner {
     await this.#git(...author, "-c", "commit.gpgsign=false", "commit", "-qanm", "change");
   }
 
+  /** Gives the last commit the name `base`, which a job can fetch. */
+  public async markBase(): Promise<void> {
+    await this.#git("branch", "base");
+  }
+
   /** @returns the exit code of the first step that fails, and the output of all */
   public async run(steps: readonly Step[]): Promise<Finished> {
     const cwd = this.at("job");
