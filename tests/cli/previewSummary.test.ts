@@ -43,6 +43,15 @@ describe("the summary of a preview", () => {
     expect(text).toMatch(/### Advisories\n\n +a-rule: Its description.\n +wiki: is old\n/);
   });
 
+  it("has the reason of a guard's refusal only against a base, without a variable's value", () => {
+    const events = { errors: ["hybrid:apps[0].site: has data of-env"], isRefusedByGuard: true };
+    const compared = { opening: ["Monthly cost: unknown."], notCompared: [] };
+    expect(summary(events, { isAccepted: false, isLive: false, compared })).toMatch(
+      /^.*refused\n\nMonthly cost: unknown\.\n\n### Refused by a guard\n\n.*has data \[hidden]\n$/,
+    );
+    expect(summary(events, { isAccepted: false })).not.toContain("has data");
+  });
+
   it("has a fix of several violations once, and each of their settings", () => {
     const offer = (port: number): string =>
       `To allow it, write in the stack file: hybrid:policy: {"openPorts":["${port}/tcp"]}`;

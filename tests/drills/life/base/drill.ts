@@ -14,6 +14,8 @@ const knownDifferences: readonly (readonly [RegExp, string])[] = [
   [/\b127\.\d+\.\d+\.\d+\b|<[^>]*address[^>]*>/g, "<address>"],
   // The value is the time at which the API server has stored another object. The object changes on both sides.
   [/metadata\.annotations\["hybrid\.cluster\/attempt"\], /g, ""],
+  // A rejected deployment has no edited keys, and words the updates without them. The section "Resources" has them all.
+  [/(?<=REJECTED, see below): +[^ +-].*/g, ""],
 ];
 
 /** The report and the plan guard, as lines that each start with the title of their section. */
