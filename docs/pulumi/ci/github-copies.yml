@@ -22,12 +22,16 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: "26"
-          cache: npm
-      - run: npm ci --allow-git=root && printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
+      # No pull request can write the caches that this job reads. Add no trigger of a pull request to this file.
       - uses: actions/cache@v5
         with:
-          path: ~/.pulumi/plugins
-          key: pulumi-plugins-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('package-lock.json') }}
+          path: |
+            node_modules
+            ~/.cache/hybrid
+            ~/.pulumi/plugins
+          key: backups-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('package-lock.json') }}
+      - run: test -f node_modules/.package-lock.json || npm ci --allow-git=root
+      - run: printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
       - run: hybrid tools
       # Exit code 3, for a check that could not run, fails the job too.
       - run: hybrid doctor --stack "$STACK" --only copies --only state-backup --only prices

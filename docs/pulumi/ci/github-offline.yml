@@ -1,5 +1,9 @@
 name: offline preview
-on: pull_request
+on:
+  pull_request:
+  # A new pull request reads only the cache of its base branch and of the default branch. This run writes it.
+  push:
+    branches: [main]
 
 permissions:
   contents: read
@@ -25,6 +29,14 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: "26"
-          cache: npm
-      - run: npm ci --allow-git=root && printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
+      # The packages, the tools, and the charts that your code names.
+      - uses: actions/cache@v5
+        with:
+          path: |
+            node_modules
+            ~/.cache/hybrid
+          key: preview-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('package-lock.json') }}-${{ hashFiles('*.ts', 'custom/**') }}
+          restore-keys: preview-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('package-lock.json') }}-
+      - run: test -f node_modules/.package-lock.json || npm ci --allow-git=root
+      - run: printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
       - run: hybrid preview --stack "$STACK" --base "HEAD${GITHUB_BASE_REF:+^1}" --summary "$GITHUB_STEP_SUMMARY"

@@ -27,12 +27,10 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: "26"
-          cache: npm
-      - run: npm ci --allow-git=root && printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
-      - uses: actions/cache@v5
-        with:
-          path: ~/.pulumi/plugins
-          key: pulumi-plugins-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('package-lock.json') }}
+          # This job has secrets, so it takes no cache: an earlier commit of the pull request could have written it.
+          package-manager-cache: false
+      - run: npm ci --allow-git=root
+      - run: printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
       - run: hybrid tools
       - run: hybrid preview --stack "$STACK" --live --summary summary.md
         env:
@@ -63,6 +61,14 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: "26"
-          cache: npm
-      - run: npm ci --allow-git=root && printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
+      # The packages, the tools, and the charts that your code names.
+      - uses: actions/cache@v5
+        with:
+          path: |
+            node_modules
+            ~/.cache/hybrid
+          key: preview-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('package-lock.json') }}-${{ hashFiles('*.ts', 'custom/**') }}
+          restore-keys: preview-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('package-lock.json') }}-
+      - run: test -f node_modules/.package-lock.json || npm ci --allow-git=root
+      - run: printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
       - run: hybrid preview --stack "$STACK" --base HEAD^1 --summary "$GITHUB_STEP_SUMMARY"

@@ -34,9 +34,16 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: "26"
-          cache: npm
-      - run: npm ci --allow-git=root && printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
-      # The runner keeps the plugins in ~/.pulumi/plugins.
+      # No pull request can write the caches that this job reads. Add no trigger of a pull request to this file.
+      - uses: actions/cache@v5
+        with:
+          path: |
+            node_modules
+            ~/.cache/hybrid
+            ~/.pulumi/plugins
+          key: apply-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('package-lock.json') }}
+      - run: test -f node_modules/.package-lock.json || npm ci --allow-git=root
+      - run: printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
       - run: hybrid tools
       # Only a push deploys. `hybrid up` checks the plan again, and backs up applications and the state.
       - run: |

@@ -14,9 +14,8 @@ variables:
   variables:
     RCLONE_CONFIG_GDRIVE_TYPE: drive
     RCLONE_CONFIG_GDRIVE_SCOPE: drive.file
-    PULUMI_HOME: $CI_PROJECT_DIR/.pulumi-home
-  cache:
-    paths: [.pulumi-home/plugins]
+  # This job has secrets, so it takes no cache: the pipeline of a merge request can write any cache of the project.
+  cache: []
   before_script:
     # GitLab does not guarantee the order of waiting jobs, so each applies the newest commit of the branch.
     - git fetch --depth 1 origin "$CI_DEFAULT_BRANCH" && git checkout --quiet --force FETCH_HEAD

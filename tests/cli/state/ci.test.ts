@@ -115,8 +115,7 @@ describe.each(readdirSync(directory).filter((file) => file.endsWith(".yml")))("%
   const { text } = read(file);
   const steps = text.replaceAll(/#.*/g, "");
 
-  it("keeps the plugins that it downloads, and names the token for Pulumi's own download", () => {
-    expect(/pulumi(-home)?\/plugins|self-hosted/.test(steps)).toBe(steps.includes("hybrid tools"));
+  it("names the token for Pulumi's own download of a plugin", () => {
     expect(text.includes("GITHUB_TOKEN")).toBe(/hybrid up|--live/.test(steps));
   });
 
