@@ -148,11 +148,14 @@ function editOf(difference: Difference, isSecret: boolean): KeyEdit {
   const { path, before, after } = difference;
   // The note of a name is about a rename, not about an entry that comes or goes.
   const addsOrRemovesName = path.at(-1) === "name" && [before, after].includes(undefined);
+  // That of volumes is about their paths, not about a size.
+  const isResized =
+    path.at(-2) === "volumes" && typeof before === "number" && typeof after === "number";
   return {
     ...placeOf(path),
     text: changeText(difference, isSecret),
     isNew: before === undefined,
-    note: addsOrRemovesName ? undefined : noteOf(path),
+    note: addsOrRemovesName || isResized ? undefined : noteOf(path),
   };
 }
 

@@ -240,3 +240,11 @@ describe("without any edited key", () => {
     expect(previewReport("prod", events)).toMatch(/^prod: FAILED, see below\n/);
   });
 });
+
+it("says that a volume starts empty for another path, and not for another size", () => {
+  const planFor = (volumes: JsonObject): string =>
+    planOf(app({ volumes: { "/data": 10 } }), app({ volumes }));
+  expect(planFor({ "/data": 20 })).toContain("10 → 20");
+  expect(planFor({ "/data": 20 })).not.toContain("starts empty");
+  expect(planFor({ "/files": 10 })).toContain("starts empty");
+});
