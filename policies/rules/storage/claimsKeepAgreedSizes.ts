@@ -1,4 +1,5 @@
-import { eachClaim, gibOf, type ProgramClaim } from "../../read/programClaims";
+import { classOf, eachClaim, gibOf, type ProgramClaim } from "../../read/programClaims";
+import { hcloudStorageClass } from "../../../config/model/storage/volumeClasses";
 import { objectRule } from "../../engine/contentRule";
 import { featureOf } from "../../read/ancestry";
 import type { Report } from "../../engine/rule";
@@ -57,7 +58,7 @@ export const claimsKeepAgreedSizes = objectRule(
   {
     name: "claims-keep-agreed-sizes",
     description:
-      "The volumes of Vault stay below a maximum size. The volumes of Gitea, Loki and a Nix cache have a minimum size.",
+      "The volumes of Vault stay below a maximum size. The volumes of Gitea, Loki and a Nix cache have a minimum size, except at Hetzner.",
     severity: "medium",
     enforcementLevel: "advisory",
     remediationSteps: "set the expected size.",
@@ -69,6 +70,8 @@ export const claimsKeepAgreedSizes = objectRule(
     eachClaim(resource, (claim) => {
       for (const agreed of agreedSizes) {
         if (!belongsTo(claim, agreed.service)) continue;
+        // Each minimum is above the default limit of all volumes at Hetzner.
+        if (agreed.bound === "or more" && classOf(claim.spec) === hcloudStorageClass) continue;
         checkSize(claim, agreed, settings[agreed.setting], report);
       }
     });

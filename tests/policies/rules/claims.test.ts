@@ -43,6 +43,10 @@ describeRule(claimsKeepAgreedSizes, {
       of: "a service's database",
       resources: [claim("gitea-postgresql", claimSpec("proxmox", "1Gi"))],
     },
+    {
+      of: "a small Gitea at Hetzner",
+      resources: [claim("gitea", claimSpec("hcloud-volumes", "30Gi"))],
+    },
     { of: "claims of others", resources: [claim("films", claimSpec("proxmox", "1Gi"))] },
   ],
   reports: [
