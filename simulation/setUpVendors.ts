@@ -1,4 +1,5 @@
 import type { Settings } from "../config/sections/settings";
+import { allNodes } from "../config/model/nodes/allNodes";
 import { HetznerCloud } from "./hetzner/cloud";
 import { networkSettings } from "./network/network";
 import { setUpOwnMachines } from "./own/machines";
@@ -6,8 +7,9 @@ import { setUpProxmox } from "./proxmox/hostsOfStack";
 import { changeSetting } from "./settings";
 import type { Store } from "./store";
 
-function setUpHetzner(cloud: HetznerCloud, { nodes, sites: { vps } }: Settings): void {
-  for (const node of nodes) {
+function setUpHetzner(cloud: HetznerCloud, settings: Settings): void {
+  const { vps } = settings.sites;
+  for (const node of allNodes(settings)) {
     if (node.site !== "vps" || node.primaryIpv4 === undefined) continue;
     const { id, address } = node.primaryIpv4;
     cloud.include("primary_ip", {

@@ -19,6 +19,12 @@ export function workerKeyName(
   return `node${below} of the TalosNode ${name}`;
 }
 
+/** The entry at an index of `allNodes`, or a key below it such as `.serverType`, as its author wrote it. */
+export function nodeKeyName(cluster: WithWorkers<unknown>, index: number, below = ""): string {
+  const path = `nodes[${index}]${below}`;
+  return workerKeyName(cluster, path) ?? keyName(path);
+}
+
 /** Names the TalosNode wherever a problem has the path of an added worker. No command can edit such a path. */
 export function namingWorkers(cluster: WithWorkers<unknown>, problem: Problem): Problem {
   const nameOf = (path: string): string | undefined => workerKeyName(cluster, path);

@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { type Exports, machineSharesOf } from "../../config/model/storage/shares";
+import { allNodes } from "../../config/model/nodes/allNodes";
 import { type DiskSettings, diskSelector } from "../../config/sections/machine";
 import { isOwnMachine } from "../../config/model/nodes/topology";
 import type { Settings } from "../../config/sections/settings";
@@ -137,9 +138,10 @@ export const emptyMachine = (
 /** Plugs in the machines of a stack file, with a USB stick and empty disks. The disks of an earlier call stay; only a new machine gets those of its shares. */
 export function setUpOwnMachines(
   store: Store,
-  settings: Pick<Settings, "nodes" | "sites" | "cluster"> & Exports,
+  settings: Pick<Settings, "nodes" | "addedWorkers" | "sites" | "cluster"> & Exports,
 ): void {
-  const { nodes, sites, cluster } = settings;
+  const { sites, cluster } = settings;
+  const nodes = allNodes(settings);
   for (const { name, address, cores, memoryMiB, machine } of nodes.filter(isOwnMachine)) {
     const { mac, disk, dataDisk } = machine;
     for (const other of allOwnMachines(store)) {

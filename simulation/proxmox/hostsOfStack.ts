@@ -1,4 +1,5 @@
 import { proxmoxHosts } from "../../config/model/nodes/proxmoxHosts";
+import { allNodes } from "../../config/model/nodes/allNodes";
 import { hostOf, isVm } from "../../config/model/nodes/topology";
 import type { Settings } from "../../config/sections/settings";
 import { changeSetting, setting } from "../settings";
@@ -30,14 +31,14 @@ function datastoresOf(proxmox: Proxmox): readonly Datastore[] {
   });
 }
 
+type Cluster = Pick<Settings, "nodes" | "addedWorkers" | "sites">;
+
 /** The hosts that a stack file names, with its bridge, its datastores and the GPUs of their VMs. */
-export function hostsOfStack({
-  nodes,
-  sites,
-}: Pick<Settings, "nodes" | "sites">): readonly ProxmoxHost[] {
-  const vms = nodes.filter(isVm);
+export function hostsOfStack(settings: Cluster): readonly ProxmoxHost[] {
+  const { sites } = settings;
+  const vms = allNodes(settings).filter(isVm);
   const on = (host: string): typeof vms => vms.filter((vm) => hostOf(vm, sites) === host);
-  return proxmoxHosts({ nodes, sites }).map((name) => ({
+  return proxmoxHosts({ nodes: vms, sites }).map((name) => ({
     name,
     memoryMiB: Math.max(
       atlas.memoryMiB,
@@ -55,7 +56,7 @@ export function hostsOfStack({
 }
 
 /** Gives a world the hosts and the role that a stack file needs. The hosts of an earlier call stay. */
-export function setUpProxmox(world: Store, settings: Pick<Settings, "nodes" | "sites">): void {
+export function setUpProxmox(world: Store, settings: Cluster): void {
   const hosts = hostsOfStack(settings);
   if (hosts.length === 0) return;
   const earlier = setting<readonly ProxmoxHost[]>(world, hostsSetting, []);

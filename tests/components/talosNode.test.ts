@@ -74,9 +74,9 @@ it("changes no other resource by adding a TalosNode", async () => {
         .map(({ type, name, inputs }) => [`${type} ${name}`, inputs]),
     );
   const before = await resourcesOf(() => void clusterWithout({}));
-  const after = await resourcesOf(
-    () => void new TalosNode("extra", { cluster: clusterWithout({}), node: extra }),
-  );
+  const after = await resourcesOf(() => {
+    new TalosNode("extra", { cluster: clusterWithout({}), node: extra });
+  });
   expect(idsOf(after).filter((id) => !id.endsWith(" extra"))).toEqual(idsOf(before));
   expect(inputsOf(after)).toEqual(inputsOf(before));
 });

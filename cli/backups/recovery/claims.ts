@@ -1,4 +1,5 @@
 import { nodeAnnotation } from "../../../platform/backups/components/claims/search";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { mergeJson, objectAt } from "../../../base/json";
 import { fieldManager } from "../../../base/kubernetes/fieldManager";
 import { parseQuantity } from "../../../base/quantity";
@@ -47,7 +48,7 @@ export async function createClaim(
     isSharedClaim(claim.object) ||
     (await context.cluster.find(`${storageClassesPath}/${storageClassOf(claim.object)}`)) !==
       undefined;
-  const hasNode = context.settings.nodes.some(({ name }) => name === claim.node);
+  const hasNode = allNodes(context.settings).some(({ name }) => name === claim.node);
   const changes = hasClass
     ? {
         metadata: { annotations: { ...(isPinned && hasNode && { [nodeAnnotation]: claim.node }) } },

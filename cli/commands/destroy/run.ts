@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { nameFindings } from "../../stack/findings";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { FixableError } from "../../../base/fixableError";
 import { journalName } from "../../../config/run/restoreRun";
 import { messageOf } from "../../../base/messageOf";
@@ -111,7 +112,8 @@ async function survey(invocation: DestroyInvocation): Promise<Survey> {
     );
   }
   if (skippedSite !== undefined) warnings.push(`everything at the site ${skippedSite} stays`);
-  const machines = started?.machines ?? (await machinesIn(invocation, resources, settings.nodes));
+  const machines =
+    started?.machines ?? (await machinesIn(invocation, resources, allNodes(settings)));
   if (skippedSite !== "home")
     warnings.push(...(await silentMachines(invocation, resources, machines)).map(notResetText));
   const keptClaims = (started?.keptClaims ?? [

@@ -1,4 +1,5 @@
 import { galeraName, pdnsLabels } from "../../../components/galeraDns/names";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { inferenceName } from "../../../components/gpuInference/names";
 import { isReady } from "../../../components/shared/kubernetes/readiness";
 import { vaultNamespace } from "../../../components/vault/names";
@@ -127,7 +128,7 @@ export function livePlacement(settings: Settings, cluster: ClusterObjects): Plac
   const objectOf = (name: string): Node | undefined =>
     cluster.nodes.find((node) => nameOf(node) === name);
   return {
-    nodes: settings.nodes.map((node) => liveNode(plannedNode(node), objectOf(node.name))),
+    nodes: allNodes(settings).map((node) => liveNode(plannedNode(node), objectOf(node.name))),
     workloads: [...workloads, ...absent],
   };
 }

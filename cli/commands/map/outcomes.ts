@@ -1,4 +1,5 @@
 import type { Failure, FailureImpact } from "../../../config/model/cluster/failureImpact";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import type { App } from "../../../platform/apps/model/apps";
 import { isHomeOnly } from "../../../config/model/network/appAccess";
 import { valueAt } from "../../../base/values";
@@ -55,7 +56,7 @@ function reaches(
 ): boolean {
   if (failedNodes.includes(target)) return false;
   if (!isSiteLinkDown) return sources.length > 0;
-  const siteOf = (node: string) => settings.nodes.find(({ name }) => name === node)?.site;
+  const siteOf = (node: string) => allNodes(settings).find(({ name }) => name === node)?.site;
   return sources.some((source) => siteOf(source) === siteOf(target));
 }
 

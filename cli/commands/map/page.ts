@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { totalEuros } from "../../../config/model/cost/bill";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import type { StateResource } from "../../../base/pulumi/state";
 import { sum } from "../../../base/sum";
 import type { Settings } from "../../../config/sections/settings";
@@ -30,7 +31,7 @@ export function clusterMap(
   const deployed = { resources, volumes: cluster?.volumes };
   const others = (cluster?.nodes ?? [])
     .map(nameOf)
-    .filter((name) => !settings.nodes.some((node) => node.name === name));
+    .filter((name) => !allNodes(settings).some((node) => node.name === name));
   const osImage = cluster?.nodes[0]?.status?.nodeInfo?.osImage ?? "";
   const talosVersion = /\((v[\d.]+)\)/.exec(osImage)?.[1] ?? settings.cluster.talosVersion;
   return {
@@ -50,7 +51,8 @@ export function clusterMap(
 
 function header(map: ClusterMap): Markup {
   const { settings, workloads, bill, readAt } = map;
-  const { cluster, nodes } = settings;
+  const { cluster } = settings;
+  const nodes = allNodes(settings);
   const ifNew = map.eurosIfNew === undefined ? "" : ` (new: ${euros(map.eurosIfNew)})`;
   const sizes = nodes.map(sizeOf);
   const figures = [

@@ -1,4 +1,5 @@
 import { appsIn } from "../../../platform/apps/model/resolved";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { isStopped } from "../../../platform/apps/model/stopped";
 import { hasGpu } from "../../../config/model/nodes/labels";
 import { type App, sidecarsOf } from "../../../platform/apps/model/apps";
@@ -31,10 +32,12 @@ interface Demand extends Omit<MapWorkload, "pods"> {
 export const runningApps = (settings: Settings): readonly App[] =>
   appsIn(settings).filter((app) => app.schedule === undefined && !isStopped(app));
 
-const workersAt = ({ nodes }: Settings, site: Site | undefined): readonly NodeSettings[] =>
-  nodes.filter((node) => isUntainted(node) && (site === undefined || node.site === site));
+const workersAt = (settings: Settings, site: Site | undefined): readonly NodeSettings[] =>
+  allNodes(settings).filter(
+    (node) => isUntainted(node) && (site === undefined || node.site === site),
+  );
 
-const gpuNodes = ({ nodes }: Settings): readonly NodeSettings[] => nodes.filter(hasGpu);
+const gpuNodes = (settings: Settings): readonly NodeSettings[] => allNodes(settings).filter(hasGpu);
 
 /** The nodes that each have one of these pods. Undefined if the scheduler chooses. */
 function fixedNodesOf(
@@ -44,14 +47,14 @@ function fixedNodesOf(
   if (placement === "members") return topologyOf(settings).quorum;
   if (placement === "gpu") return gpuNodes(settings);
   if (name === dnsServerName)
-    return settings.nodes.filter((node) => isNameServer(settings, node.name));
+    return allNodes(settings).filter((node) => isNameServer(settings, node.name));
   return undefined;
 }
 
 function installedDemand(settings: Settings, pods: InstalledPods): Demand {
   const { name, section, placement, site, isSpread, replicas = 1, size } = pods;
   const isPerNode = placement === "every" || pods.isDaemonSet === true;
-  const atSite = settings.nodes.filter((node) => site === undefined || node.site === site);
+  const atSite = allNodes(settings).filter((node) => site === undefined || node.site === site);
   const workers = workersAt(settings, site);
   const isBound = placement === "members" || placement === "gpu";
   const own = fixedNodesOf(settings, pods);
@@ -107,7 +110,7 @@ const demandsOf = (settings: Settings): readonly Demand[] => [
 
 /** Estimates the nodes of all pods: replicas avoid each other, and the emptiest node is next. */
 export function plannedPlacement(settings: Settings): Placement {
-  const nodes = settings.nodes.map(plannedNode);
+  const nodes = allNodes(settings).map(plannedNode);
   const shares = new Map(nodes.map(({ name }) => [name, 0]));
   const place = ({ nodes: allowed, replicas, requestMiB, hasVolume }: Demand): MapPod[] => {
     const names = allowed.map(({ name }) => name);

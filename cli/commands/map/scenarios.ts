@@ -3,6 +3,7 @@ import {
   type FailureImpact,
   failureImpact,
 } from "../../../config/model/cluster/failureImpact";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import type { NodeSettings, Site } from "../../../config/sections/settings";
 import { appsIn } from "../../../platform/apps/model/resolved";
@@ -73,7 +74,7 @@ function servicesOf(
 ): readonly ServiceOutcome[] {
   const { entry, homeEntry } = topologyOf(settings);
   const count = (test: (node: NodeSettings) => boolean): number =>
-    settings.nodes.filter(test).length;
+    allNodes(settings).filter(test).length;
   const ofWorkload = (section: keyof typeof quorumServices): ServiceOutcome[] => {
     const name = quorumServices[section];
     const index = workloads.findIndex(

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { Reader } from "protobufjs";
 import { hasEtcdData } from "../../../components/talosNode/gate/machineState";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { FixableError } from "../../../base/fixableError";
 import type { VolumeAttachment } from "../../../base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../base/messageOf";
@@ -116,7 +117,9 @@ async function nodesToRestart(
     const holders = await holdersToEmpty(context, site, ownDisksOf(context, site, snapshot));
     return holders.flatMap(({ node, isOff }) => (node && !isOff ? node.name : []));
   } catch {
-    return context.settings.nodes.filter((node) => node.site === site).map(({ name }) => name);
+    return allNodes(context.settings)
+      .filter((node) => node.site === site)
+      .map(({ name }) => name);
   }
 }
 

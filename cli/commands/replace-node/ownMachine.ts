@@ -3,6 +3,7 @@ import {
   planInstallation,
   refusalText,
 } from "../../../components/talosNode/machines/own/installation";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { shareName } from "../../../config/model/storage/machineShares";
 import { machineSharesOf } from "../../../config/model/storage/shares";
 import { type MachineKeys, machineKeysOf } from "../../../config/deployed/state/nodes";
@@ -21,7 +22,7 @@ export interface MachinePlan {
 }
 
 function bothOf({ settings, resources }: NodeContext, nodeName: string) {
-  const node = settings.nodes.find(({ name }) => name === nodeName);
+  const node = allNodes(settings).find(({ name }) => name === nodeName);
   const old = deployedMachines(resources).find(({ name }) => name === nodeName);
   return isOwnMachine(node) && old !== undefined ? { node, old } : undefined;
 }

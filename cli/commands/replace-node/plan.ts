@@ -2,6 +2,7 @@ import {
   type ClusterStatus,
   clusterStatus,
 } from "../../../components/talosNode/gate/clusterStatus";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import type { PersistentVolume, Pod } from "../../../base/kubernetes/kinds/builtIn";
 import { topologyOf, vendorOf } from "../../../config/model/nodes/topology";
 import { machineStorageClass } from "../../../config/model/storage/volumeClasses";
@@ -55,7 +56,7 @@ export async function volumesOn(
 
 /** The address of the new server or VM. */
 export function addressAfter({ settings }: NodeContext, { name, address }: DeployedNode): string {
-  const entry = settings.nodes.find((candidate) => candidate.name === name);
+  const entry = allNodes(settings).find((candidate) => candidate.name === name);
   return entry?.site === "home" ? entry.address : address;
 }
 

@@ -1,4 +1,5 @@
 import { isOwnMachine } from "../../../config/model/nodes/topology";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { removeOldEntries } from "../../deploy/nodes/oldEntries";
 import { DiscoveryService } from "../../stack/cluster/discoveryService";
 import type { StackContext } from "../../stack/context";
@@ -14,7 +15,7 @@ export async function removeLostEntries(
   run: StackContext,
   lostNodes: readonly string[],
 ): Promise<void> {
-  const { nodes } = run.settings;
+  const nodes = allNodes(run.settings);
   // The stack file may have dropped or renamed the lost nodes.
   const example = nodes.find(({ name }) => lostNodes.includes(name)) ?? nodes[0];
   if (lostNodes.length === 0 || example === undefined) return;

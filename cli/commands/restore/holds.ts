@@ -2,6 +2,7 @@ import type {
   PersistentVolume,
   PersistentVolumeClaim,
 } from "../../../base/kubernetes/kinds/builtIn";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import type { App } from "../../../platform/apps/model/app";
 import { appsIn } from "../../../platform/apps/model/resolved";
 import { sharedDirectoriesOf } from "../../../platform/apps/model/sharedDirectories";
@@ -155,7 +156,7 @@ class NodeUse {
 
   #isOnlyNodeAt(site: Site | undefined): boolean {
     const silent = this.facts.silent.map(({ node }) => node.name);
-    const nodes = this.settings.nodes.filter((node) => node.site === site && isUntainted(node));
+    const nodes = allNodes(this.settings).filter((node) => node.site === site && isUntainted(node));
     const names = nodes.map(({ name }) => name);
     return names.includes(this.silent.node.name) && names.every((name) => silent.includes(name));
   }

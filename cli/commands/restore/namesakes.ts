@@ -1,4 +1,5 @@
 import { csiDrivers, datastoresByClass } from "../../../config/model/storage/volumeClasses";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import type {
   PersistentVolume,
   PersistentVolumeClaim,
@@ -169,7 +170,7 @@ function atProxmox(claim: PersistentVolumeClaim, { home }: Views, settings: Sett
   const hosts = [
     ...proxmoxHosts(settings),
     ...guests
-      .filter(({ name }) => settings.nodes.some((node) => node.name === name))
+      .filter(({ name }) => allNodes(settings).some((node) => node.name === name))
       .map(({ node }) => node),
   ];
   const ofClass = datastoresByClass(settings.sites.home.proxmox)[storageClassOf(claim)];

@@ -1,4 +1,5 @@
 import { objectAt } from "../../../base/json";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { machineKeysOf } from "../../../config/deployed/state/nodes";
 import { isOwnMachine, type MachineNode } from "../../../config/model/nodes/topology";
 import { isOwnMachineUrn } from "../../../base/pulumi/resourceTypes";
@@ -15,7 +16,9 @@ const machinesNamed = (
   { settings }: RestoreRun,
   names: readonly string[],
 ): readonly MachineNode[] =>
-  settings.nodes.filter(isOwnMachine).filter(({ name }) => names.includes(name));
+  allNodes(settings)
+    .filter(isOwnMachine)
+    .filter(({ name }) => names.includes(name));
 
 /** The resources with the new disks of these nodes. The program refuses each other change of `dataDisk`. */
 export const withDataDisks = (

@@ -1,4 +1,5 @@
 import { machineAnnotation } from "../../../platform/apps/components/claims";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { nodeAnnotation } from "../../../platform/backups/components/claims/search";
 import { planInstallation } from "../../../components/talosNode/machines/own/installation";
 import type {
@@ -52,21 +53,23 @@ export function askMachines(
   resources: readonly Resource[],
 ): Promise<readonly MachineView[]> {
   const machines = new Machines(run, resources);
-  const views = run.settings.nodes.filter(isOwnMachine).map(async (node): Promise<MachineView> => {
-    const answer = await machines.read(node.address);
-    if ("cause" in answer) return { node, answer, volumes: "unknown" };
-    if (!answer.isNode) {
-      const { keepsVolumes, lock } = planInstallation(node, answer);
-      if (lock === "locked") return { node, answer, volumes: "unknown", doubt: locked };
-      return { node, answer, volumes: keepsVolumes ? "all" : [] };
-    }
-    const found = await machines.directories(node, answer);
-    if (found && "cause" in found && found.isReplaced)
-      return { node, answer, volumes: [], hasNewDisk: true };
-    return found && "cause" in found
-      ? { node, answer, volumes: "unknown", doubt: found }
-      : { node, answer, volumes: found ?? "unknown" };
-  });
+  const views = allNodes(run.settings)
+    .filter(isOwnMachine)
+    .map(async (node): Promise<MachineView> => {
+      const answer = await machines.read(node.address);
+      if ("cause" in answer) return { node, answer, volumes: "unknown" };
+      if (!answer.isNode) {
+        const { keepsVolumes, lock } = planInstallation(node, answer);
+        if (lock === "locked") return { node, answer, volumes: "unknown", doubt: locked };
+        return { node, answer, volumes: keepsVolumes ? "all" : [] };
+      }
+      const found = await machines.directories(node, answer);
+      if (found && "cause" in found && found.isReplaced)
+        return { node, answer, volumes: [], hasNewDisk: true };
+      return found && "cause" in found
+        ? { node, answer, volumes: "unknown", doubt: found }
+        : { node, answer, volumes: found ?? "unknown" };
+    });
   return Promise.all(views);
 }
 

@@ -1,4 +1,5 @@
 import { withKeptVersions } from "../../../platform/apps/deployed/keptVersions";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { authorityOf } from "../../../config/names/clusterIssuer";
 import type { StateResource } from "../../../base/pulumi/state";
 import { nameOf } from "../../../config/deployed/state/nodes";
@@ -64,7 +65,8 @@ export function proposalText(
   outlook: Outlook = { silent: [], held: [], paragraphs: [] },
 ): string {
   const { journal, edits, created, notes, pending } = proposal;
-  const { nodes, sites } = settings;
+  const { sites } = settings;
+  const nodes = allNodes(settings);
   const rows = nodes.map((node) => {
     const silent = outlook.silent.find((survivor) => survivor.node.name === node.name);
     if (silent) return [node.name, "stays", stateOf(silent)];

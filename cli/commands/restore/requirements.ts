@@ -1,4 +1,6 @@
 import { deployedStackOf } from "../../../config/deployed/changes/deployedSettings";
+import { nodeKeyName } from "../../../config/problems/workerPaths";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { fixedSettingProblems } from "../../../config/deployed/changes/fixedSettings";
 import { hasGpu } from "../../../config/model/nodes/labels";
 import { hasAccountAt } from "../../../config/model/nodes/topology";
@@ -26,23 +28,23 @@ import type { Views } from "./vendors";
 
 /** The names, IDs and addresses of new machines must be free, or exist. */
 function conflictsOf(
-  { nodes }: Pick<Settings, "nodes">,
+  settings: Pick<Settings, "nodes" | "addedWorkers">,
   created: readonly string[],
   { vps, home }: Views,
 ): readonly string[] {
-  return nodes.flatMap((node, index) => {
+  return allNodes(settings).flatMap((node, index) => {
     if (!created.includes(node.name)) return [];
-    const entry = `hybrid:nodes[${index}]`;
+    const keyOf = (below: string): string => nodeKeyName(settings, index, below);
     const orImport = "If it belongs to this stack, run 'hybrid recover'";
     if (node.site === "home") {
       if (node.machine !== undefined) return [];
       const guest = home?.guests.find(({ vmid }) => vmid === node.vmId);
       return guest
-        ? `${entry}.vmId: the guest '${guest.name ?? ""}' has this ID, got ${node.vmId}. Fix: choose another one. ${orImport}`
+        ? `${keyOf(".vmId")}: the guest '${guest.name ?? ""}' has this ID, got ${node.vmId}. Fix: choose another one. ${orImport}`
         : [];
     }
     if (vps?.objects[resourceType.server]?.some(({ name }) => name === node.name)) {
-      return `${entry}.name: a server has this name, got "${node.name}". Fix: choose another one. ${orImport}`;
+      return `${keyOf(".name")}: a server has this name, got "${node.name}". Fix: choose another one. ${orImport}`;
     }
     const wanted = node.primaryIpv4?.id;
     if (
@@ -50,7 +52,7 @@ function conflictsOf(
       vps?.objects[resourceType.primaryIp]?.some(({ id }) => id === wanted)
     )
       return [];
-    return `${entry}.primaryIpv4: the Hetzner project lacks this address, got the ID ${wanted}. Fix: remove the key, and the server gets a new address`;
+    return `${keyOf(".primaryIpv4")}: the Hetzner project lacks this address, got the ID ${wanted}. Fix: remove the key, and the server gets a new address`;
   });
 }
 
@@ -98,7 +100,8 @@ export async function gpuNotes(
   run: CheckContext,
   created: readonly string[],
 ): Promise<readonly string[]> {
-  if (!run.settings.nodes.some((node) => hasGpu(node) && created.includes(node.name))) return [];
+  if (!allNodes(run.settings).some((node) => hasGpu(node) && created.includes(node.name)))
+    return [];
   return (await runChecks(run, [iommuGroups]))
     .filter(
       ({ outcome, node }) => outcome !== "ok" && (node === undefined || created.includes(node)),

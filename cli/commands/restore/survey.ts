@@ -1,4 +1,5 @@
 import { withKeptVersions } from "../../../platform/apps/deployed/keptVersions";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { withDeployedDatabases } from "../../../migrations/platform/databases";
 import type { Change } from "../../../config/problems/fix";
 import { type JsonObject, textAt } from "../../../base/json";
@@ -210,7 +211,7 @@ async function propose(
     return { doubts: [...ofSilent, ...blocking, ...ofChoices, ...harmless, ...ofShares] };
   }
   const lost = lostResourcesOf(resources, verdict, views);
-  const created = run.settings.nodes
+  const created = allNodes(run.settings)
     .map(({ name }) => name)
     .filter((name) => !existing.includes(name));
   refuseRestore([
@@ -291,7 +292,13 @@ async function propose(
 
 /** A vendor knows the fate of each server and VM. */
 function refuseUnknownLoss({ options, settings }: RestoreRun): void {
-  const names = ["home", "vps", ...settings.nodes.filter(isOwnMachine).map(({ name }) => name)];
+  const names = [
+    "home",
+    "vps",
+    ...allNodes(settings)
+      .filter(isOwnMachine)
+      .map(({ name }) => name),
+  ];
   const wrong = options.lost.find((name) => !names.includes(name));
   if (wrong !== undefined)
     throw new UsageError(

@@ -1,4 +1,5 @@
 import { textAt } from "../../../base/json";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { resourceType } from "../../../base/pulumi/resourceTypes";
 import type { RestoreJournal } from "../../backups/loss/journal";
 import { type Hold, type Recovery, RestoreRecord } from "../../backups/loss/record";
@@ -58,7 +59,7 @@ export class Survivors {
     run: RestoreRun,
     { isNewCluster, lostNodes }: RestoreJournal,
   ): Promise<Survivors | undefined> {
-    const names = run.settings.nodes
+    const names = allNodes(run.settings)
       .map(({ name }) => name)
       .filter((name) => !lostNodes.includes(name));
     if (names.length === 0 || (isNewCluster && lostNodes.length === 0)) return undefined;

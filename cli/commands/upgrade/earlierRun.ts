@@ -1,5 +1,6 @@
 import { hostname } from "node:os";
 import { ignoreNotFound } from "../../../components/shared/kubernetes/connection";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { nodeInstaller } from "../../../components/talosNode/machineConfig/installer";
 import { versionKeys } from "../../../config/deployed/state/versions";
 import type { Settings } from "../../../config/sections/settings";
@@ -56,7 +57,7 @@ export function changedSchematicRefusals(
   settings: Settings,
   command: string,
 ): readonly string[] {
-  const node = settings.nodes.find(({ name }) => name === step?.node);
+  const node = allNodes(settings).find(({ name }) => name === step?.node);
   if (step?.schematic === undefined || node === undefined) return [];
   if (step.schematic.to === schematicIdOf(nodeInstaller(settings, node))) return [];
   return [

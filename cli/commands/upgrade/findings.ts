@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { nodeDocuments } from "../../../components/talosNode/machineConfig/machineDocuments";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { editedPatches } from "../../../components/talosNode/gate/patchEdit";
 import { upgradeVariable, wholeUpgradeVariable } from "../../../config/run/repairRun";
 import { resourceType } from "../../../base/pulumi/resourceTypes";
@@ -88,7 +89,7 @@ export async function machineEditRefusals(
   const { settings, resources, stack, command } = context;
   const facts = await previewFacts(context, ["preview"], onlyNodes);
   const versions = { before: deployedVersions(resources) ?? {}, after: target };
-  const edited = settings.nodes.filter((node) =>
+  const edited = allNodes(settings).filter((node) =>
     facts.some(
       ({ patchEdit }) =>
         patchEdit?.node === node.name && hasOtherEdit(settings, node, patchEdit.digests, versions),

@@ -1,4 +1,5 @@
 import { nodeDocuments } from "../../../components/talosNode/machineConfig/machineDocuments";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import type { Json } from "../../../base/json";
 import { patchesOf } from "../../../config/deployed/state/nodes";
 import { deployedVersions } from "../../../config/deployed/state/versions";
@@ -95,7 +96,7 @@ export function patchEdits(
   const cluster = { ...context.settings.cluster, ...deployedVersions(resources), ...target };
   const settings = { ...context.settings, cluster };
   return new Map(
-    settings.nodes.flatMap((node) => {
+    allNodes(settings).flatMap((node) => {
       const urn = configurationUrn(context, node.name);
       const before = patchesOf(
         unwrapSecrets(resources.find((resource) => resource.urn === urn)?.inputs ?? {}) as Json,

@@ -3,6 +3,7 @@ import {
   timeDocuments,
   usesNts,
 } from "../../../components/talosNode/machineConfig/time";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import type { Settings } from "../../../config/sections/settings";
 import { table } from "../../base/terminal/table";
@@ -69,7 +70,7 @@ function downtimesOf(
 ): readonly string[][] {
   const reboots = steps.filter(({ part }) => part === "talos");
   const [reboot] = reboots;
-  if (settings.nodes.length === 1 && reboot !== undefined)
+  if (allNodes(settings).length === 1 && reboot !== undefined)
     return [["everything", during(settings, reboot, "the only node reboots, and is not drained")]];
   const [only, second] = settings.nodes.filter(({ role }) => role === "controlplane");
   const stopsApi = second === undefined && steps.some(({ node }) => node === only?.name);
@@ -85,7 +86,7 @@ function timeServerLines(settings: Settings, steps: readonly UpgradeStep[]): rea
   const firstWithNts = steps.filter(
     ({ part, from, to }) => part === "talos" && !usesNts(from) && usesNts(to),
   );
-  const waiting = settings.nodes
+  const waiting = allNodes(settings)
     .filter(({ name }) => firstWithNts.some(({ node }) => node === name))
     .filter((node) => asksDefaultServerFromHome(settings, node))
     .filter((node) => timeDocuments(settings, node).length === 0);

@@ -1,4 +1,5 @@
 import { nodeInstaller } from "../../../components/talosNode/machineConfig/installer";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { imageFields, imageIn } from "../../../components/talosNode/machineConfig/versions";
 import type { Json } from "../../../base/json";
 import { formatValue } from "../../../config/problems/problem";
@@ -90,7 +91,7 @@ export const installerRefusals = (
   steps: readonly UpgradeStep[],
 ): readonly string[] =>
   steps.flatMap(({ part, node: name, to }) => {
-    const node = settings.nodes.find((candidate) => candidate.name === name);
+    const node = allNodes(settings).find((candidate) => candidate.name === name);
     if (part !== "talos" || node === undefined) return [];
     const installer = nodeInstaller(settings, node, to);
     // Only the tags of an Image Factory are known to be versions.
@@ -100,11 +101,11 @@ export const installerRefusals = (
 
 /** GPU nodes that would reboot without `gpu.allowReboot`. */
 export const gpuRefusals = (
-  { nodes }: Settings,
+  settings: Settings,
   steps: readonly UpgradeStep[],
   command: string,
 ): readonly string[] =>
-  nodes
+  allNodes(settings)
     .filter(needsGpuConsent)
     .filter(({ name }) => steps.some(({ node, part }) => node === name && part === "talos"))
     .map(

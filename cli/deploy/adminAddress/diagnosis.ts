@@ -1,5 +1,6 @@
 import ipaddr from "ipaddr.js";
 import type { FailedConnection } from "../../../components/shared/kubernetes/failedConnections";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { contains } from "../../../base/cidr";
 import { hasSite } from "../../../config/model/nodes/topology";
 import type { Settings } from "../../../config/sections/settings";
@@ -39,13 +40,13 @@ export const refusalFix = (stack: string, address: string): string =>
 /** The message for failed connections that the firewall explains. */
 export async function explainFailures(
   stack: string,
-  settings: Pick<Settings, "network" | "nodes">,
+  settings: Pick<Settings, "network" | "nodes" | "addedWorkers">,
   failed: readonly FailedConnection[],
   interruption: AbortSignal,
   env = process.env,
 ): Promise<string | undefined> {
   if (!hasSite(settings, "vps")) return undefined;
-  const atHome = settings.nodes.flatMap((node) => (node.site === "home" ? [node.address] : []));
+  const atHome = allNodes(settings).flatMap((node) => (node.site === "home" ? [node.address] : []));
   const toServers = failed.filter(
     ({ host, port }) => [talosPort, kubernetesPort].includes(port) && !atHome.includes(host),
   );

@@ -1,4 +1,5 @@
 import { type Bill, totalEuros } from "../../../config/model/cost/bill";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import type { Billable } from "../../../config/model/cost/billable";
 import { ownCostsOf, ownersBill } from "../../../config/model/cost/ownersBill";
 import {
@@ -23,7 +24,7 @@ export interface Deployed {
 
 /** The monthly cost of servers, addresses and volumes. */
 export function billOf(settings: Settings, { resources, volumes }: Deployed = {}): Bill {
-  const servers = settings.nodes.flatMap((node): Billable[] => {
+  const servers = allNodes(settings).flatMap((node): Billable[] => {
     if (node.site !== "vps") return [];
     const { name, serverType, backups, location = settings.sites.vps.location } = node;
     const labels = resources

@@ -1,4 +1,5 @@
 import { ignoreNotFound } from "../../../components/shared/kubernetes/connection";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import type { Node } from "../../../base/kubernetes/kinds/builtIn";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import {
@@ -135,7 +136,7 @@ export async function uncordonNodes(
     await uncordon(context, name);
 
   const core = topologyOf(context.settings).alwaysOn.map(({ name }) => name);
-  const outside = context.settings.nodes
+  const outside = allNodes(context.settings)
     .map(({ name }) => name)
     .filter((name) => !core.includes(name));
   const isCoreBack = released.some((name) => core.includes(name));

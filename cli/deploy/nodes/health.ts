@@ -1,4 +1,6 @@
 import { clusterStatus } from "../../../components/talosNode/gate/clusterStatus";
+import { resourceNameOf } from "../../stack/cluster/fromState";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { awaitControlPlanes } from "../../../components/talosNode/gate/controlPlaneGate";
 import type { GatePhase } from "../../../components/talosNode/gate/gateRequest";
 import { ApiError } from "../../../components/shared/kubernetes/connection";
@@ -69,7 +71,9 @@ export async function healthProblems(
   context: NodeContext,
   except?: string,
 ): Promise<readonly string[]> {
-  const names = context.settings.nodes.map(({ name }) => name).filter((name) => name !== except);
+  const names = allNodes(context.settings)
+    .map(({ name }) => name)
+    .filter((name) => name !== except);
   const ofPods = (pods: readonly Pod[]): readonly string[] =>
     podProblems(context.resizesVm ? pods.filter((pod) => !lacksRoom(pod)) : pods);
   const problems = await Promise.all([
@@ -111,8 +115,10 @@ export const awaitHealthy = (context: NodeContext, except?: string): Promise<voi
   waitForNodes(context, "a healthy cluster", () => healthProblems(context, except));
 
 /** URN of a node's machine config. */
-export const configurationUrn = ({ resources }: NodeContext, nodeName: string): string =>
-  resources.find(({ urn }) => urn.endsWith(`:ConfigurationApply::${nodeName}`))?.urn ?? "";
+export const configurationUrn = ({ resources }: NodeContext, nodeName: string): string => {
+  const end = `:ConfigurationApply::${resourceNameOf(resources, nodeName)}`;
+  return resources.find(({ urn }) => urn.endsWith(end))?.urn ?? "";
+};
 
 /** Passes the gate that `pulumi up` uses for a control plane. Does nothing for a worker. */
 export async function passGate(

@@ -1,4 +1,5 @@
 import { imageKind } from "../../../components/talosNode/machineConfig/schematic";
+import { resourceNameOf } from "../../stack/cluster/fromState";
 import { type Json, objectsAt, textAt } from "../../../base/json";
 import { imageSuffix } from "../../../config/model/nodes/proxmoxHosts";
 import { isOwnMachine, isVm, vendorOf } from "../../../config/model/nodes/topology";
@@ -30,7 +31,7 @@ export function machineIdentity(context: NodeContext, node: DeployedNode): strin
  * needs no Kubernetes API, which the program may reach through this very node.
  */
 export function pulumiOptions(
-  { settings, directory }: NodeContext,
+  { settings, directory, resources }: NodeContext,
   node: DeployedNode,
   replaces: boolean,
 ): readonly string[] {
@@ -40,7 +41,7 @@ export function pulumiOptions(
     `**${resourceType.hybridCluster}$${type}::${name}`;
   const targets = [
     own(typeOf(node)),
-    own(resourceType.configurationApply),
+    `**$${resourceType.talosNode}$${resourceType.configurationApply}::${resourceNameOf(resources, node.name)}`,
     ...(isOwnMachine(node) ? [shared(resourceType.schematic, `*-${imageKind(node)}`)] : []),
     ...(isVm(node)
       ? [

@@ -1,4 +1,6 @@
 import { networkOf, overlap } from "../../../base/cidr";
+import { nodeKeyName } from "../../../config/problems/workerPaths";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { locationOf } from "../../../config/model/nodes/labels";
 import { hostOf, isVm } from "../../../config/model/nodes/topology";
 import { resourceType } from "../../../base/pulumi/resourceTypes";
@@ -12,7 +14,8 @@ export async function soldOut(
   { hetzner, settings }: Pick<StackContext, "hetzner" | "settings">,
   created: readonly string[],
 ): Promise<readonly string[]> {
-  const { nodes, sites } = settings;
+  const { sites } = settings;
+  const nodes = allNodes(settings);
   if (!nodes.some(({ name, site }) => site === "vps" && created.includes(name))) return [];
   const offers = await hetzner.offers(new Date());
   return nodes.flatMap((node, index) => {
@@ -23,7 +26,7 @@ export async function soldOut(
       .map(({ type }) => type);
     if (types.includes(node.serverType)) return [];
     const alternative = types.length > 0 ? `, or set one of ${types.join(", ")}` : "";
-    return `hybrid:nodes[${index}].serverType: is sold out in ${place}, got "${node.serverType}". Fix: wait${alternative}`;
+    return `${nodeKeyName(settings, index, ".serverType")}: is sold out in ${place}, got "${node.serverType}". Fix: wait${alternative}`;
   });
 }
 
@@ -32,7 +35,8 @@ export async function foreignLan(
   { proxmox, settings }: Pick<StackContext, "proxmox" | "settings">,
   created: readonly string[],
 ): Promise<readonly string[]> {
-  const { nodes, sites } = settings;
+  const { sites } = settings;
+  const nodes = allNodes(settings);
   const hosts = nodes.flatMap((node) =>
     isVm(node) && created.includes(node.name) ? hostOf(node, sites) : [],
   );

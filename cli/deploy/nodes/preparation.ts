@@ -1,4 +1,5 @@
 import { FixableError } from "../../../base/fixableError";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import type { Pod } from "../../../base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../base/messageOf";
 import { hasGpu } from "../../../config/model/nodes/labels";
@@ -33,8 +34,8 @@ export interface PlannedStop {
 
 export const gpuRisk = "its GPU may hang after a reboot, until the Proxmox host restarts";
 
-export const gpuRisksOf = ({ nodes }: Settings, rebooted: readonly string[]): readonly string[] =>
-  nodes
+export const gpuRisksOf = (settings: Settings, rebooted: readonly string[]): readonly string[] =>
+  allNodes(settings)
     .filter((node) => hasGpu(node) && rebooted.includes(node.name))
     .map(({ name }) => `${name}: ${gpuRisk} (docs/features/inference.md#prepare-the-host).`);
 

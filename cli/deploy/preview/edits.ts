@@ -1,4 +1,5 @@
 import { isPlainHttp, lanAddressesOf, lanNodesOf } from "../../../platform/apps/model/lanAddress";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { appsIn } from "../../../platform/apps/model/resolved";
 import { stoppedAnnotation } from "../../../platform/apps/model/stopped";
 import { imageVersion } from "../../../platform/apps/images/version";
@@ -80,7 +81,7 @@ function newAppText(name: string, own: readonly PreviewedChange[], all: PreviewE
 }
 
 function newNodeText(name: string, settings: Settings | undefined): string {
-  const node = settings?.nodes.find((candidate) => candidate.name === name);
+  const node = allNodes(settings ?? {}).find((candidate) => candidate.name === name);
   if (settings === undefined || node === undefined) return "";
   if (isOwnMachine(node))
     return `your machine at ${node.address}, on the disk with ${diskName(node.machine.disk)}`;

@@ -1,5 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { worksWithoutTunnels } from "../../../components/talosNode/machineConfig/lanRules";
+import { allNodes } from "../../../config/model/nodes/allNodes";
+import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { failureImpactSummary } from "../../../config/model/cluster/failureImpact";
+import { appsIn } from "../../../platform/apps/model/resolved";
 import { hasComponent } from "../../../config/model/cluster/createdComponents";
 import type { PlannedFeature } from "../../../config/model/plans/plan";
 import { type JsonObject, objectAt, templateText, textAt } from "../../../base/json";
@@ -144,9 +148,12 @@ const explainImpact = (impact: string, members: readonly string[]): string =>
     .replaceAll("pods managed", "pods run")
     .replaceAll("pods unmanaged", "pods run, but cannot be changed");
 
+const addsOrRemovesNode = ({ type, operation }: PreviewedChange): boolean =>
+  type === resourceType.configurationApply && (operation === "create" || operation === "delete");
+
 /** The stack output `survival` has only the failures of the cluster's own parts. */
 const discoveryImpact = (settings: Settings): readonly string[] =>
-  settings.nodes.length === 1
+  allNodes(settings).length === 1
     ? []
     : [
         "if the discovery service fails (docs/operate/network.md#discovery-service):",
@@ -156,7 +163,7 @@ const discoveryImpact = (settings: Settings): readonly string[] =>
           ? ["  in its LAN, such a node reconnects unencrypted after 5 minutes"]
           : []),
         ...(worksWithoutTunnels(settings) &&
-        settings.nodes.filter(({ site }) => site === "home").length > 1
+        allNodes(settings).filter(({ site }) => site === "home").length > 1
           ? ["  nodes at home that restart together reconnect unencrypted"]
           : []),
         "  when a long outage of the service or the internet ends, all tunnels can drop for a minute",
@@ -194,9 +201,15 @@ export function previewReport(
     !settings?.vault.external &&
     hasComponent(settings ?? {}, "Vault");
   const members = [...(hasGalera ? ["Galera"] : []), ...(hasRaft ? ["Vault"] : [])];
-  const survival = objectAt(outputs, "survival");
+  // The stack output has no added workers, so it stays the same if one comes or goes.
+  const stated = objectAt(outputs, "survival");
+  const survival = settings?.addedWorkers
+    ? failureImpactSummary(settings, appsIn(settings))
+    : stated;
   const isSame =
-    !isWhole && isDeepStrictEqual(survival, objectAt(preview.formerOutputs, "survival"));
+    !isWhole &&
+    isDeepStrictEqual(stated, objectAt(preview.formerOutputs, "survival")) &&
+    !changes.some(addsOrRemovesNode);
   const impact = Map.groupBy(isSame ? [] : Object.keys(survival), (what) =>
     templateText(survival[what]),
   );

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { dummySetting } from "../../../platform/stackFile/encryptedSettings";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { messageOf } from "../../../base/messageOf";
 import { generatorContract } from "../../../config/model/nodes/talosLibrary";
 import { MissingProgramError, runSync } from "../../../base/processes";
@@ -63,7 +64,8 @@ export async function validateMachineConfigs(
   if (secrets === undefined) {
     return "machine configs: not validated, talosctl is missing. Fix: hybrid tools";
   }
-  const { nodes, talosPatches } = settings;
+  const { talosPatches } = settings;
+  const nodes = allNodes(settings);
   const outputs = await Promise.all(nodes.map((node) => rejection(settings, node, secrets)));
   const reasons = outputs.map((output) => output.replaceAll(/\s+/g, " ").trim());
   const distinct = [...new Set(reasons)].filter((reason) => reason !== "");

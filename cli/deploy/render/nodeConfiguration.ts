@@ -3,6 +3,7 @@ import {
   joinAddress,
   nearestControlPlane,
 } from "../../../components/talosNode/machineConfig/cluster";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { serializeDocument } from "../../../components/talosNode/machineConfig/document";
 import {
   addressDocument,
@@ -32,7 +33,8 @@ function apiServerAddress(nodes: readonly NodeSettings[], node: NodeSettings): s
 
 /** The patches that the program applies to the generated machine config of a node. */
 export function nodeConfiguration(settings: Settings, node: NodeSettings): string {
-  const { nodes, sites } = settings;
+  const { sites } = settings;
+  const nodes = allNodes(settings);
   return [
     ...nodeDocuments(settings, node, clusterMtu(sites)),
     addressDocument(node, addressOf(node, nodes.indexOf(node))),

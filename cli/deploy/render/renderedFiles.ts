@@ -1,5 +1,6 @@
 import { stringify } from "yaml";
 import { type InstalledChart, charts } from "../../../catalog";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { machineVolumes } from "../../../catalog/localPath";
 import { type ChartValues, releaseValues } from "../../../catalog/values";
 import {
@@ -216,7 +217,8 @@ const readyMadeFiles = (settings: Settings): readonly RenderedFile[] =>
 
 /** All rendered documents of a stack. None contains a secret. */
 export function renderedFiles(settings: Settings): readonly RenderedFile[] {
-  const { sites, network, nodes } = settings;
+  const { sites, network } = settings;
+  const nodes = allNodes(settings);
   const mtu = clusterMtu(sites);
   const firewall = vpsFirewallRules({ ...network, publishedPorts: publishedPorts(settings) });
   const schematics = new Map(

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { machineKeysOf } from "../../../config/deployed/state/nodes";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { isOwnMachine } from "../../../config/model/nodes/topology";
 import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { bootstrapOf, type Resource } from "../../stack/state/resources";
@@ -33,7 +34,7 @@ async function obstacleOf(
   machine: DeployedMachine,
 ): Promise<string | undefined> {
   const { name, address, ...keys } = machine;
-  const node = context.settings.nodes.find((candidate) => candidate.name === name);
+  const node = allNodes(context.settings).find((candidate) => candidate.name === name);
   // Without a machine config, the node can still get other hardware.
   if (address === "")
     return isOwnMachine(node) && isDeepStrictEqual(machineKeysOf(node.machine), keys)

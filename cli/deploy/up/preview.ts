@@ -1,6 +1,7 @@
 import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { type Json, objectAt, textAt } from "../../../base/json";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { factsVariable, parseFacts } from "../../../config/run/runFacts";
 import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { parseSection } from "../../../config/file/configKeys";
@@ -116,7 +117,9 @@ export function previewDeployment(context: UpContext): Promise<Preview> {
  */
 export async function refreshMovedVms(context: UpContext, { movedVms }: Preview): Promise<boolean> {
   const { settings, progress } = context;
-  const moved = settings.nodes.map(({ name }) => name).filter((name) => movedVms.includes(name));
+  const moved = allNodes(settings)
+    .map(({ name }) => name)
+    .filter((name) => movedVms.includes(name));
   if (moved.length === 0) return false;
   await refreshTargets(
     context,

@@ -1,13 +1,21 @@
 import { type Check, ok, problem } from "../checks/check";
+import { nodeKeyName } from "../../../config/problems/workerPaths";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 
 /** Checks that each `primaryIpv4` exists, outlives its server, and is protected. The program does not manage these addresses. */
 export const addresses: Check = {
   name: "addresses",
   site: "vps",
   run: async (context) => {
-    const given = context.settings.nodes.flatMap((node, index) =>
+    const given = allNodes(context.settings).flatMap((node, index) =>
       node.site === "vps" && node.primaryIpv4 !== undefined
-        ? [{ ...node.primaryIpv4, name: node.name, path: `hybrid:nodes[${index}].primaryIpv4` }]
+        ? [
+            {
+              ...node.primaryIpv4,
+              name: node.name,
+              path: nodeKeyName(context.settings, index, ".primaryIpv4"),
+            },
+          ]
         : [],
     );
     if (given.length === 0) return [];

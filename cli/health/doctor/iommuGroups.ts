@@ -1,4 +1,5 @@
 import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { nameOfUrn } from "../../../base/pulumi/urn";
 import { checkByHand, judgeIommuGroup } from "../../../config/model/nodes/iommuGroup";
 import { hostOf, isVm } from "../../../config/model/nodes/topology";
@@ -38,9 +39,11 @@ export const iommuGroups: Check = {
   skippedWith: "hosts",
   run: (context) =>
     Promise.all(
-      context.settings.nodes.filter(isVm).flatMap((node) => {
-        if (node.gpu === undefined) return [];
-        return checkGpu(context, node, node.gpu).then((found) => ({ ...found, node: node.name }));
-      }),
+      allNodes(context.settings)
+        .filter(isVm)
+        .flatMap((node) => {
+          if (node.gpu === undefined) return [];
+          return checkGpu(context, node, node.gpu).then((found) => ({ ...found, node: node.name }));
+        }),
     ),
 };

@@ -4,6 +4,7 @@ import {
   planInstallation,
   type Refusal,
 } from "../../../components/talosNode/machines/own/installation";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { plannedSettings } from "../../stack/state/clusterVersions";
 import { machineSharesOf } from "../../../config/model/storage/shares";
 import { isOwnMachine, type MachineNode } from "../../../config/model/nodes/topology";
@@ -78,12 +79,14 @@ export const askMachines: AskMachines = async (context) => {
   const { resources } = (await context.state.decrypted()).deployment;
   const configured = deployedMachines(resources).filter(({ address }) => address !== "");
   return Promise.all(
-    context.settings.nodes.filter(isOwnMachine).map(async (node) => ({
-      node,
-      answer: await new Machines(context, resources).read(node.address),
-      hasJoined:
-        Boolean(bootstrapOf(resources)) && configured.some(({ name }) => name === node.name),
-    })),
+    allNodes(context.settings)
+      .filter(isOwnMachine)
+      .map(async (node) => ({
+        node,
+        answer: await new Machines(context, resources).read(node.address),
+        hasJoined:
+          Boolean(bootstrapOf(resources)) && configured.some(({ name }) => name === node.name),
+      })),
   );
 };
 

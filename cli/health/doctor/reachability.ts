@@ -1,5 +1,7 @@
 import { z } from "zod";
 import { noteFailedConnection } from "../../../components/shared/kubernetes/failedConnections";
+import { clusterFromState, type DeployedNode } from "../../stack/cluster/fromState";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { machineStage } from "../../../components/talosNode/gate/machineState";
 import { messageOf } from "../../../base/messageOf";
 import { isOwnMachine } from "../../../config/model/nodes/topology";
@@ -50,19 +52,31 @@ async function checkStage(subject: string, address: string, talosconfig: string)
   }
 }
 
+/** The stack output `nodes` has no added workers. */
+async function deployedWorkers({
+  stack,
+  settings,
+  state,
+}: CheckContext): Promise<readonly DeployedNode[]> {
+  const { addedWorkers = [] } = settings;
+  if (addedWorkers.length === 0) return [];
+  const { nodes } = clusterFromState(stack, allNodes(settings), await state.decrypted());
+  return nodes.filter(({ name }) => addedWorkers.some((worker) => worker.name === name));
+}
+
 async function run(context: CheckContext): Promise<readonly Finding[]> {
   const { nodes: listed, talosconfig } = await context.state.outputs();
   const nodes = nodesSchema.safeParse(listed);
   if (!nodes.success) return [ok("nodes", "not deployed yet")];
   return Promise.all(
-    nodes.data.flatMap(({ name, address, role, site }) =>
+    [...nodes.data, ...(await deployedWorkers(context))].flatMap(({ name, address, role, site }) =>
       apisOf(role).map(async (api) => {
         const subject = `${name} ${address}:${api.port}`;
         const error = await connectionError(address, api.port);
         if (error !== undefined) {
           const fix = fixOf(
             site,
-            isOwnMachine(context.settings.nodes.find((node) => node.name === name)),
+            isOwnMachine(allNodes(context.settings).find((node) => node.name === name)),
           );
           return { ...problem(subject, `${api.name}: ${error}`, fix), node: name };
         }

@@ -1,4 +1,5 @@
 import { imageGiB, platformGiB, usualImageGiB } from "../../../platform/readyMade/imageSizes";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import type { PersistentVolumeClaim } from "../../../base/kubernetes/kinds/builtIn";
 import { uniqueBy } from "../../../base/uniqueBy";
 import { ownValue } from "../../../base/values";
@@ -22,7 +23,7 @@ const gib = 2 ** 30;
 function disksOf(settings: Settings) {
   const { diskDatastore } = settings.sites.home.proxmox;
   const disks = [
-    ...settings.nodes
+    ...allNodes(settings)
       .filter(isVm)
       .map((node) => ({ owner: node.name, sizeGiB: node.systemDiskGiB, id: diskDatastore })),
     ...homeClaimsOf(settings).map((claim) => ({
@@ -38,7 +39,9 @@ async function roomGiB(
   { settings, proxmox }: CheckContext,
   id: string,
 ): Promise<readonly [number, number] | undefined> {
-  const vmIds = settings.nodes.filter(isVm).map(({ vmId }) => vmId);
+  const vmIds = allNodes(settings)
+    .filter(isVm)
+    .map(({ vmId }) => vmId);
   const isOurs = new RegExp(`vm-(\\d+-pvc|${vmIds.join("|")})-`);
   const rooms = new Map<string, readonly [number, number]>();
   for (const host of proxmoxHosts(settings)) {
@@ -130,7 +133,7 @@ export function imageFindings(settings: Settings): readonly Finding[] {
     ...Map.groupBy(apps, ({ node = "" }) => node),
   ];
   const findings = places.flatMap(([place, own]) => {
-    const nodes = settings.nodes.filter(
+    const nodes = allNodes(settings).filter(
       (node) => node.name === place || (node.site === place && isUntainted(node)),
     );
     const room = sum(

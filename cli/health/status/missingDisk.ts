@@ -1,4 +1,5 @@
 import { charts } from "../../../catalog";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { isReady } from "../../../components/shared/kubernetes/readiness";
 import type { Pod } from "../../../base/kubernetes/kinds/builtIn";
 import { machineSharesOf } from "../../../config/model/storage/shares";
@@ -24,7 +25,9 @@ export function missingDiskCause(
   { cluster, settings }: StatusContext,
   pod: Pod,
 ): Cause | undefined {
-  const node = settings.nodes.filter(isOwnMachine).find(({ name }) => name === nodeNameOf(pod));
+  const node = allNodes(settings)
+    .filter(isOwnMachine)
+    .find(({ name }) => name === nodeNameOf(pod));
   if (node === undefined || !isActive(pod)) return undefined;
   const found = (cause: string): Cause => ({
     kind: "volume",

@@ -1,4 +1,5 @@
 import { isReady } from "../../../components/shared/kubernetes/readiness";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import type { Node } from "../../../base/kubernetes/kinds/builtIn";
 import { isOwnMachine } from "../../../config/model/nodes/topology";
 import type { NodeSettings } from "../../../config/sections/settings";
@@ -40,7 +41,9 @@ function problemsOf(
   }
   const ready = conditionOf(node, "Ready");
   if (ready?.status === "Unknown") {
-    const isOwn = isOwnMachine(context.settings.nodes.find(({ name }) => name === nameOf(node)));
+    const isOwn = isOwnMachine(
+      allNodes(context.settings).find(({ name }) => name === nameOf(node)),
+    );
     const atHome = isOwn
       ? "its power, its cable and its screen"
       : "its VM, its host and the connection of home";
@@ -103,7 +106,7 @@ function nodeStatus(
 /** The nodes of the stack file, then those that only the cluster has. */
 export function judgeNodes(context: StatusContext): readonly NodeStatus[] {
   const { nodes } = context.cluster.lists;
-  const stated: readonly NodeSettings[] = context.settings.nodes;
+  const stated: readonly NodeSettings[] = allNodes(context.settings);
   const cause = "it is not in the stack file, and not ready";
   const next = "remove it: docs/runbooks/nodes.md#remove-a-node";
   const others = nodes

@@ -1,4 +1,5 @@
 import { isReady } from "../../../components/shared/kubernetes/readiness";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import type { Node, PersistentVolumeClaim, Pod } from "../../../base/kubernetes/kinds/builtIn";
 import { deviceDomain, gpuLabelKey } from "../../../config/model/nodes/labels";
 import { datastoreOfClass } from "../../../platform/settings/claims";
@@ -143,7 +144,7 @@ export function deviceCause(
     message.includes(`Insufficient ${deviceDomain}/${name}`) || message.includes(`stat ${path}`);
   const isStick = says("usb", "/dev/serial/");
   if (!isStick && !says("graphics", "/dev/dri/")) return undefined;
-  const node = settings.nodes.find(({ name }) => name === nodeName);
+  const node = allNodes(settings).find(({ name }) => name === nodeName);
   const list = `talosctl -n ${node?.site === "home" ? node.address : "<node>"} ls /dev/serial/by-id`;
   return {
     kind: "device",

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { apiEndpointNodes } from "../../../components/shared/certificates/administratorFiles";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import type { ClientCredentials } from "../../../components/shared/certificates/clientCertificate";
 import { isReady } from "../../../components/shared/kubernetes/readiness";
 import { versionIn } from "../../../base/versions";
@@ -74,7 +75,10 @@ export async function askReboots(context: StatusContext, access?: TalosAccess): 
     return { problems, notes: [notChecked("nodes", "there is no readable talosconfig", next)] };
   }
   const objectOf = ({ name }: Named) => findNamed(cluster.lists.nodes, name);
-  const nodes = settings.nodes.map((node) => ({ ...node, address: nodeAddressOf(objectOf(node)) }));
+  const nodes = allNodes(settings).map((node) => ({
+    ...node,
+    address: nodeAddressOf(objectOf(node)),
+  }));
   const isAsked = (node: Named): boolean => isReady(objectOf(node));
   // This machine may reach only the site of the Kubernetes API.
   const endpoint = apiEndpointNodes(settings.cluster, nodes).find(isAsked)?.address;

@@ -1,4 +1,6 @@
 import { volumeName } from "../../../platform/apps/model/names";
+import { nodeKeyName } from "../../../config/problems/workerPaths";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { vendorOf } from "../../../config/model/nodes/topology";
 import { savedNameIn } from "../../../config/model/storage/sharedVolume";
 import { namespace as databaseNamespace } from "../../../platform/features/postgres/databases";
@@ -10,10 +12,10 @@ import type { DiskUse } from "./disks";
 
 /** No system disk grows. */
 export function roomOnNode({ settings }: StatusContext, name: string): string {
-  const index = settings.nodes.findIndex((node) => node.name === name);
+  const index = allNodes(settings).findIndex((node) => node.name === name);
   const keys = { hetzner: "serverType", proxmox: "systemDiskGiB", nobody: "disk" };
-  const key = keys[vendorOf(settings.nodes[index] ?? {})];
-  return `stop an application with large images or 'scratch', or replace the node with a larger ${key}${index < 0 ? "" : ` in hybrid:nodes[${index}]`} (docs/runbooks/nodes.md#replace-a-node)`;
+  const key = keys[vendorOf(allNodes(settings)[index] ?? {})];
+  return `stop an application with large images or 'scratch', or replace the node with a larger ${key}${index < 0 ? "" : ` in ${nodeKeyName(settings, index)}`} (docs/runbooks/nodes.md#replace-a-node)`;
 }
 
 /** The volumes of a machine share one partition. */

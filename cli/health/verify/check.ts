@@ -1,4 +1,5 @@
 import type { Settings } from "../../../config/sections/settings";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import type { StackContext } from "../../stack/context";
 import type { Finding } from "../checks/check";
 import type { Probes } from "./probes";
@@ -16,8 +17,8 @@ export interface VerifyContext extends Pick<StackContext, "settings" | "interrup
 
 export type Lack = readonly [subject: string, reason: string];
 
-export const lackingPeers = ({ nodes }: Settings): Lack | undefined =>
-  nodes.length > 1 ? undefined : ["nodes", "the stack has one node"];
+export const lackingPeers = (settings: Settings): Lack | undefined =>
+  allNodes(settings).length > 1 ? undefined : ["nodes", "the stack has one node"];
 
 export interface ClusterCheck {
   /** For the progress display. */

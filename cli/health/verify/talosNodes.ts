@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import type { ClientCredentials } from "../../../components/shared/certificates/clientCertificate";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import type { NodeSettings } from "../../../config/sections/settings";
 import { readTalosconfig } from "../../stack/cluster/talosconfig";
 import type { Finding } from "../checks/check";
@@ -25,9 +26,11 @@ export async function onTalosNodes(
   if (!existsSync(talosconfig))
     return [notChecked(talosconfig, "does not exist", "hybrid credentials")];
   const { client, addresses } = readTalosconfig(readFileSync(talosconfig, "utf8"));
-  const deployed = matches(settings.nodes, addresses) ? addresses : [];
+  // The talosconfig among the outputs of a program lacks its added workers.
+  const isCurrent = [settings.nodes, allNodes(settings)].some((nodes) => matches(nodes, addresses));
+  const deployed = isCurrent ? addresses : [];
   const known = await joined();
-  const nodes = settings.nodes
+  const nodes = allNodes(settings)
     .map(({ name, role, site }, index) => ({
       name,
       role,

@@ -1,4 +1,5 @@
 import type { PersistentVolume } from "../../../base/kubernetes/kinds/builtIn";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { messageOf } from "../../../base/messageOf";
 import { once } from "../../base/once";
 import { isOfServer } from "../../stack/cluster/apiServers";
@@ -120,7 +121,7 @@ export async function verifyCluster(
     interruption,
     talosconfig,
     joined: once(async () => (silence ? new Map() : nodeAddresses(sandbox))),
-    probes: once(() => startProbes(sandbox, settings.nodes)),
+    probes: once(() => startProbes(sandbox, allNodes(settings))),
   };
   const run = (names: readonly CheckName[]): Promise<readonly CheckResult[]> =>
     runChecks(checkContext, progress, names, only);

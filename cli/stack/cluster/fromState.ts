@@ -3,13 +3,15 @@ import {
   type AdministratorFiles,
   administratorFiles,
 } from "../../../components/shared/certificates/administratorFiles";
+import { nameOf } from "../../../config/deployed/state/nodes";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import type { ClientAuthorities } from "../../../components/shared/certificates/credentials";
 import { FixableError } from "../../../base/fixableError";
 import { type ExportedState, type StateResource, unwrapSecrets } from "../../../base/pulumi/state";
 import { resourceType } from "../../../base/pulumi/resourceTypes";
 import type { NodeSettings, Settings } from "../../../config/sections/settings";
 
-/** A node of the stack file with its address in the state. */
+/** A node with its address in the state. */
 export type DeployedNode = NodeSettings & { readonly address: string };
 
 const authoritySchema = z.object({ cert: z.string(), key: z.string() });
@@ -81,10 +83,18 @@ export function clusterFromState(
  */
 export function filesFromState(
   stack: string,
-  { cluster, nodes }: Pick<Settings, "cluster" | "nodes">,
+  settings: Pick<Settings, "cluster" | "nodes" | "addedWorkers">,
   state: ExportedState,
   now: Date,
 ): Promise<AdministratorFiles> {
-  const deployed = clusterFromState(stack, nodes, state);
-  return administratorFiles(cluster, deployed.nodes, deployed.authorities, now);
+  const deployed = clusterFromState(stack, allNodes(settings), state);
+  return administratorFiles(settings.cluster, deployed.nodes, deployed.authorities, now);
+}
+
+/** The name of a node's component and machine config. A TalosNode can have another one than its node. */
+export function resourceNameOf(resources: readonly StateResource[], nodeName: string): string {
+  const component = resources.find(
+    ({ type, outputs }) => type === resourceType.talosNode && outputs?.["hostname"] === nodeName,
+  );
+  return component === undefined ? nodeName : nameOf(component.urn);
 }

@@ -1,4 +1,5 @@
 import { apiEndpointNodes } from "../../../components/shared/certificates/administratorFiles";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import { kubeconfigOf } from "../../../components/shared/certificates/kubeconfig";
 import type { ExportedState } from "../../../base/pulumi/state";
 import type { Settings } from "../../../config/sections/settings";
@@ -17,7 +18,7 @@ export function loginKubeconfig(
   const section = settings.features?.find(({ key }) => key === "login");
   const user = section && kubeconfigUser(section.own as LoginSettings, settings);
   if (user === undefined) return undefined;
-  const { nodes, authorities } = clusterFromState(stack, settings.nodes, state);
+  const { nodes, authorities } = clusterFromState(stack, allNodes(settings), state);
   // Its names differ from those of the administrator's kubeconfig, so KUBECONFIG can list both.
   const name = `${settings.cluster.name}-login`;
   const endpoints = apiEndpointNodes(settings.cluster, nodes);

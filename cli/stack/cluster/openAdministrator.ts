@@ -1,6 +1,7 @@
 import { rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { apiEndpointNodes } from "../../../components/shared/certificates/administratorFiles";
+import { allNodes } from "../../../config/model/nodes/allNodes";
 import {
   administratorCredentials,
   decoded,
@@ -43,7 +44,7 @@ export async function openAdministrator(
   state: ExportedState,
   clusterOf: (route: () => Route) => Cluster,
 ): Promise<Administrator> {
-  const { nodes, authorities } = clusterFromState(stack, settings.nodes, state);
+  const { nodes, authorities } = clusterFromState(stack, allNodes(settings), state);
   const controlPlanes = nodes.filter(({ role }) => role === "controlplane");
   const kubernetes = await administratorCredentials("kubernetes", authorities, new Date());
   const talos = await administratorCredentials("talos", authorities, new Date());

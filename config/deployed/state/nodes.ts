@@ -156,12 +156,15 @@ export function deployedNodes(resources: JsonObject): readonly DeployedNode[] {
   const hostnames = new Map(
     Object.entries(resources)
       .filter(([, resource]) => textAt(resource, "type") === resourceType.talosNode)
-      .map(([urn, resource]) => [nameOf(urn), textAt(resource, "outputs", "hostname")]),
+      .map(([urn, resource]) => [
+        nameOf(urn),
+        textAt(resource, "outputs", "hostname") || nameOf(urn),
+      ]),
   );
   return [...ofNodes].flatMap(([typeAndName, configuration]): readonly DeployedNode[] => {
     const [type, resourceName = ""] = typeAndName.split("::");
     if (type !== resourceType.configurationApply) return [];
-    const name = hostnames.get(resourceName) || resourceName;
+    const name = hostnames.get(resourceName) ?? resourceName;
     const own = commonOf(name, configuration);
     const cluster = patchValue(own, "cluster");
     const isControlPlane = valueAt(cluster, "allowSchedulingOnControlPlanes") !== undefined;

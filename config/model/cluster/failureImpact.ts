@@ -1,4 +1,5 @@
 import type { NodeSettings, Site } from "../../sections/settings";
+import { allNodes } from "../nodes/allNodes";
 import {
   isUntainted,
   majorityOf,
@@ -44,8 +45,9 @@ export interface FailureImpact {
   readonly boundApps?: readonly string[];
 }
 
-type ImpactSettings = Omit<TopologySettings, "nodes"> & {
+type ImpactSettings = Omit<TopologySettings, "nodes" | "addedWorkers"> & {
   readonly nodes: readonly NodeSettings[];
+  readonly addedWorkers?: readonly NodeSettings[];
   readonly dns?: {
     readonly zones: readonly unknown[];
     /** Default: one on each VPS. */
@@ -96,7 +98,7 @@ export function failureImpact(
   failure: Failure,
   apps: readonly PlacedApp[] = [],
 ): FailureImpact {
-  const { nodes } = settings;
+  const nodes = allNodes(settings);
   const { quorum, entry, homeEntry } = topologyOf(settings);
   const isConnected = connectivity(failure);
   const isRunning = (node: NodeSettings): boolean => isConnected(node, node);
@@ -122,7 +124,7 @@ export function failureImpact(
     // A node announces the address only while it can renew a Lease.
     ingressOn: namesOf(entry.nodes.filter(entry.mode === "l2" ? isManaged : isRunning)),
     homeIngressOn: namesOf(homeEntry.filter(isRunning)),
-    dnsOn: namesOf(runningAt("vps")).filter(
+    dnsOn: namesOf(runningAt("vps").filter((node) => settings.nodes.includes(node))).filter(
       (name) => settings.dns?.nameServers?.some(({ node }) => node === name) ?? true,
     ),
     databaseMembers: connectedQuorum.length,
@@ -141,7 +143,7 @@ export function describeImpact(settings: ImpactSettings, impact: FailureImpact):
   const { core, entry, homeEntry, quorum } = topologyOf(settings);
   const { etcdHasQuorum, ingressOn, homeIngressOn, databaseIsWritable } = impact;
   const hasPodsAt = (site: Site): boolean =>
-    settings.nodes.some((node) => node.site === site && isUntainted(node));
+    allNodes(settings).some((node) => node.site === site && isUntainted(node));
   const hasRaft =
     hasComponent(settings, "Vault") &&
     settings.vault?.storage.backend !== "postgresql" &&
@@ -188,7 +190,7 @@ export function failuresOf(settings: ImpactSettings): readonly NamedFailure[] {
   const topology = topologyOf(settings);
   const link = { name: "the link between the sites", failure: { siteLink: true } };
   return [
-    ...settings.nodes.map(({ name }): NamedFailure => ({
+    ...allNodes(settings).map(({ name }): NamedFailure => ({
       name,
       kind: "node",
       failure: { nodes: [name] },

@@ -1,5 +1,6 @@
 import type { MachineSettings } from "../../sections/machine";
 import type { HomeNodeSettings, NodeSettings, Role, Site } from "../../sections/settings";
+import { allNodes } from "./allNodes";
 
 /*
  * The shape of a cluster, derived from its nodes. Checks, components, features, rules, commands and the lab read it
@@ -52,6 +53,7 @@ type Maybe<Keys> = { readonly [Key in keyof Keys]?: Keys[Key] | undefined };
 
 export type TopologySettings<Node extends TopologyNode = TopologyNode> = Maybe<{
   nodes: readonly (Node | undefined)[];
+  addedWorkers: readonly (Node | undefined)[];
   cluster: Maybe<{ name: string; core: Site }>;
   sites: Maybe<{ home: Maybe<{ proxmox: Maybe<{ node: string; ha: boolean }> }> }>;
   gateway: Maybe<{ hostnames: unknown; address: string }>;
@@ -98,7 +100,7 @@ export interface Topology<Node> {
   readonly quorum: readonly Node[];
   /** The Proxmox hosts on which VMs are created. */
   readonly hosts: readonly string[];
-  /** Each VPS, each Proxmox host, each existing machine, and each site. */
+  /** Each VPS, each Proxmox host, each existing machine, and each site. Only these have the added workers. */
   readonly domains: readonly FailureDomain<Node>[];
 }
 
@@ -167,6 +169,31 @@ function membersOf<Node extends TopologyNode>({ count, candidates }: QuorumGroup
     .sort((left, right) => ((left.name ?? "") < (right.name ?? "") ? -1 : 1));
 }
 
+/** An added worker fails with its host and its site, although it has no other place in the topology. */
+function failureDomains<Node extends TopologyNode>(
+  settings: TopologySettings<Node>,
+  sites: readonly Site[],
+): readonly FailureDomain<Node>[] {
+  const nodes = allNodes(settings).filter((node) => node !== undefined);
+  const alone = (kind: "vps" | "machine", vendor: Vendor): FailureDomain<Node>[] =>
+    nodes
+      .filter((node) => node.site !== undefined && vendorOf(node) === vendor)
+      .map((node) => ({ kind, name: node.name ?? "", nodes: [node] }));
+  const byHost = Map.groupBy(nodes.filter(isVm), (node) => hostOf(node, settings.sites));
+  return [
+    ...alone("vps", "hetzner"),
+    ...[...byHost].flatMap(([name, vms]): FailureDomain<Node>[] =>
+      name === undefined ? [] : [{ kind: "host", name, nodes: vms }],
+    ),
+    ...alone("machine", "nobody"),
+    ...sites.map((name): FailureDomain<Node> => ({
+      kind: "site",
+      name,
+      nodes: nodes.filter((node) => node.site === name),
+    })),
+  ];
+}
+
 /** The topology of settings, or of their valid parts. Its lists hold the given node objects. */
 export function topologyOf<Node extends TopologyNode>(
   settings: TopologySettings<Node>,
@@ -192,8 +219,6 @@ export function topologyOf<Node extends TopologyNode>(
   );
   const vms = nodes.filter(isVm);
   const hosts = [...new Set(vms.flatMap((node) => hostOf(node, settings.sites) ?? []))];
-  const onHost = (host: string): Node[] =>
-    vms.filter((node) => hostOf(node, settings.sites) === host);
   return {
     sites,
     core,
@@ -206,13 +231,6 @@ export function topologyOf<Node extends TopologyNode>(
     homeEntry: needsHomeEntry ? atHome : [],
     quorum: quorumGroups(nodes, core).flatMap(membersOf),
     hosts,
-    domains: [
-      ...at("vps").map((node) => ({ kind: "vps" as const, name: node.name ?? "", nodes: [node] })),
-      ...hosts.map((name) => ({ kind: "host" as const, name, nodes: onHost(name) })),
-      ...at("home")
-        .filter((node) => vendorOf(node) === "nobody")
-        .map((node) => ({ kind: "machine" as const, name: node.name ?? "", nodes: [node] })),
-      ...sites.map((name) => ({ kind: "site" as const, name, nodes: at(name) })),
-    ],
+    domains: failureDomains(settings, sites),
   };
 }

@@ -1,4 +1,6 @@
 import { withKeptVersions } from "../../../../platform/apps/deployed/keptVersions";
+import { nodeKeyName } from "../../../../config/problems/workerPaths";
+import { allNodes } from "../../../../config/model/nodes/allNodes";
 import type { JsonObject } from "../../../../base/json";
 import { fixedSettingsOf } from "../../../../config/deployed/changes/fixedSettings";
 import { servedAtEntry } from "../../../../config/deployed/changes/shapeChanges";
@@ -103,25 +105,27 @@ export function publicNotes(from: Settings, to: Settings): readonly string[] {
 
 /** The old cluster keeps its addresses until it is destroyed. */
 function addressProblems(from: Settings, to: Settings, { vps, home }: Views): readonly string[] {
-  const vms = from.nodes
+  const vms = allNodes(from)
     .filter((node) => node.site === "home")
     .filter(({ name }) => home?.guests.some((guest) => guest.name === name));
-  const taken = (path: string, value: string): string =>
-    `hybrid:${path}: is in use by the old cluster, got "${value}". Fix: choose another one`;
+  const taken = (key: string, value: string): string =>
+    `${key}: is in use by the old cluster, got "${value}". Fix: choose another one`;
   const { address } = to.gateway;
   return [
-    ...to.nodes.flatMap((node, index) => {
+    ...allNodes(to).flatMap((node, index) => {
       if (node.site === "home")
         return vms.some((vm) => vm.address === node.address)
-          ? taken(`nodes[${index}].address`, node.address)
+          ? taken(nodeKeyName(to, index, ".address"), node.address)
           : [];
       const hasAddress = vps?.objects[resourceType.primaryIp]?.some(
         ({ name }) => name === node.name,
       );
-      return hasAddress && !node.primaryIpv4 ? taken(`nodes[${index}].name`, node.name) : [];
+      return hasAddress && !node.primaryIpv4
+        ? taken(nodeKeyName(to, index, ".name"), node.name)
+        : [];
     }),
     ...(address && vms.length > 0 && address === from.gateway.address
-      ? [taken("gateway.address", address)]
+      ? [taken("hybrid:gateway.address", address)]
       : []),
   ];
 }
@@ -145,7 +149,7 @@ export async function proposeMove(old: RestoreRun, stack: string): Promise<Propo
   );
   const edits = carriedSettings(from, await keysOf(opened));
   const run = withPending(opened, edits.secrets);
-  const created = settings.nodes.map(({ name }) => name);
+  const created = allNodes(settings).map(({ name }) => name);
   const { machines } = await progress.phase("asking the vendors", async () => {
     const views = await askVendors(run, []);
     refuseRestore(

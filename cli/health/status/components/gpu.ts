@@ -1,4 +1,5 @@
 import { isReady } from "../../../../components/shared/kubernetes/readiness";
+import { allNodes } from "../../../../config/model/nodes/allNodes";
 import type { Node } from "../../../../base/kubernetes/kinds/builtIn";
 import { gpuLabelKey } from "../../../../config/model/nodes/labels";
 import { valueAt } from "../../../../base/values";
@@ -24,7 +25,7 @@ export function lostGpuProblem(
   name: string,
 ): Problem | undefined {
   const node = findNamed(cluster.lists.nodes, name);
-  const stated = settings.nodes.find((candidate) => candidate.name === name);
+  const stated = allNodes(settings).find((candidate) => candidate.name === name);
   const wantsGpu =
     settings.inference.hostname !== undefined && valueAt(stated, "gpu") !== undefined;
   if (!wantsGpu || node === undefined || !isReady(node)) return undefined;

@@ -1,4 +1,5 @@
 import { clusterMtu } from "../../../../config/model/network/mtuChain";
+import { allNodes } from "../../../../config/model/nodes/allNodes";
 import type { Settings } from "../../../../config/sections/settings";
 import { type Finding, ok } from "../../checks/check";
 import { type ClusterCheck, lackingPeers, type VerifyContext } from "../check";
@@ -75,7 +76,9 @@ async function fromNode(
   }
   if (findings.length > 0) return findings;
   const peers =
-    others.length === settings.nodes.length - 1 ? "every other node" : "the other nodes with pods";
+    others.length === allNodes(settings).length - 1
+      ? "every other node"
+      : "the other nodes with pods";
   return [ok(node.name, `pods reach ${peers} with packets of ${mtuBytes} bytes`)];
 }
 
