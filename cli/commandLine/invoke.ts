@@ -137,7 +137,8 @@ export async function invoke(parsed: ParsedCommand<Command>, own: Process): Prom
   own.interruption.throwIfAborted();
   if (labProgram !== undefined) return startLabProgram(invocation, ...labProgram);
   // Only a command with the passphrase writes secrets.
-  if (needed?.passphrase !== undefined) keepOutOfGit(invocation);
+  if (needed?.passphrase === "required" || needed?.passphrase === "optional")
+    keepOutOfGit(invocation);
   if (stopsAtOnce) own.stopAtOnce();
   if (needsNewestState && invocation.stack !== labStack) await refuseOutdatedState(invocation);
   const { run } = await load();

@@ -9,6 +9,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { root } from "../../base/root";
 import { programFiles, projectContent } from "../../cli/backups/state/projectContent";
 import { checksFor } from "../../cli/health/doctor";
 import { platformParts } from "../../cli/health/status/platformParts";
@@ -141,7 +142,10 @@ it.each([
   expect(() => read(program)).toThrow(reason);
 });
 
-it("leaves the settings to the stack file if the program loads that", () => {
+it("leaves the settings to the stack file if the program loads that, also through start.js", () => {
+  write({
+    "index.js": `module.exports = require(${JSON.stringify(path.join(root, "start.js"))});`,
+  });
   write({ "Pulumi.dev.yaml": "config:\n  hybrid:certificates: { email: me@example.org }\n" });
   expect(read("loadConfig();")).toMatchObject({
     text: expect.stringMatching(/^config:/) as unknown,

@@ -1,10 +1,12 @@
 // @lazyImports
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire, findPackageJSON, registerHooks } from "node:module";
+import path from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { constants, runInThisContext } from "node:vm";
 import { transformSync } from "@swc/core";
 import { type Json, textAt } from "../../../base/json";
+import { packageDirectory } from "../../../base/root";
 
 const isOwnTypeScript = (url: string): boolean =>
   /^file:.*\.m?ts$/.test(url) && !url.includes("/node_modules/");
@@ -51,6 +53,11 @@ export async function loadProgram(file: string): Promise<void> {
   if (isEsModule(file)) {
     importTypeScript();
     ({ default: exported } = await importModule(file));
-  } else exported = createRequire(file)(file);
+  } else {
+    const load = createRequire(file);
+    // It has started this process. In a project of `hybrid init`, it is also the entry that loads `index.ts`.
+    Reflect.deleteProperty(load.cache, path.join(packageDirectory, "start.js"));
+    exported = load(file);
+  }
   if (typeof exported === "function") await (exported as () => unknown)();
 }
