@@ -125,7 +125,7 @@ $(PEERS):
 
 .PHONY: bench
 bench: build $(PULUMI) $(if $(call is_one_of,preview,$(or $(value NAME),preview)),$(PEERS)) $(if $(call is_one_of,lab readme,$(or $(value NAME),readme)),$(LAB_TOOLS)) $(if $(call is_one_of,waiting,$(or $(value NAME),waiting)),$(call tools,cluster kubectl helm talosctl gofakes3 restic)) $(if $(call is_one_of,restore,$(or $(value NAME),restore)),$(call tools,control-plane gofakes3 restic)) ## measure, and write docs/development/benchmarks.md; NAME=<name> only prints one benchmark; ROUNDS=<number>
-	@ROUNDS=$(call argument,ROUNDS,3) node start.js tests/drills/bench/main.ts $(call optional,NAME)
+	@ROUNDS=$(call argument,ROUNDS,2) node start.js tests/drills/bench/main.ts $(call optional,NAME)
 
 .PHONY: schema
 schema: $(PACKAGES) ## write docs/reference/configuration.md, the editors' schema, the types of the settings and the table of rules

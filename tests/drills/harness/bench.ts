@@ -18,15 +18,22 @@ export interface Bench {
 }
 
 /** Number of measurements for each median. */
-export const rounds = Number(process.env["ROUNDS"] ?? 3);
+export const rounds = Number(process.env["ROUNDS"] ?? 2);
 
 export function durationText(seconds: number): string {
   if (seconds >= 90) return `${(seconds / 60).toFixed(1)} min`;
   return `${seconds.toFixed(seconds < 10 ? 1 : 0)} s`;
 }
 
-export const median = (values: readonly number[]): number =>
-  values.toSorted((left, right) => left - right)[Math.floor(values.length / 2)] ?? Number.NaN;
+export function median(values: readonly number[]): number {
+  const sorted = values.toSorted((left, right) => left - right);
+  const middle = (sorted.length - 1) / 2;
+  const [lower = Number.NaN, upper = Number.NaN] = [
+    sorted[Math.floor(middle)],
+    sorted[Math.ceil(middle)],
+  ];
+  return (lower + upper) / 2;
+}
 
 /** Alternates between the measurements. @returns for each of them, its result in each round */
 export async function inRounds<T>(

@@ -58,6 +58,7 @@ describe("a figure", () => {
 
   it("is the median of the ratios within each round, with their range", () => {
     expect(ratioOf(took(2, 30, 4), took(1, 10, 8), "seconds")).toBe("2.00 (0.50 to 3.00)");
+    expect(ratioOf(took(2, 30), took(1, 10), "seconds")).toBe("2.50 (2.00 to 3.00)");
   });
 
   it.each([
