@@ -1,4 +1,4 @@
-import { mkdtempSync, writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { root } from "../../../base/root";
 import { type Bench, durationText, type Figure, inRounds, median, ratioOf } from "../harness/bench";
@@ -36,10 +36,10 @@ async function commandsFor(cwd: string, { size, stackFile, composeFile, shape }:
   );
   const refused = { code: 2, prints: /emial/ };
   const commands: Commands = {
-    "`hybrid init --trial`": () =>
-      timedAsExpected(hybridIn(cwd, "init", "--trial", "--shape", shape, "--defaults"), {
-        cwd: mkdtempSync(path.join(path.dirname(cwd), "project-")),
-      }),
+    "`hybrid init --trial`": () => {
+      rmSync(path.join(cwd, "Pulumi.trial.yaml"), { force: true });
+      return hybrid(`init --trial --shape ${shape} --defaults`)();
+    },
     "`hybrid render`": hybrid(`render --stack ${size}`),
     "`hybrid map --offline`": hybrid(`map --offline --stack ${size}`),
     "`hybrid secret list`": hybrid(`secret list --stack ${size}`),
