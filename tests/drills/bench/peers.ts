@@ -1,5 +1,5 @@
+import { readdirSync } from "node:fs";
 import path from "node:path";
-import { outputOf } from "../../../base/processes";
 import { root } from "../../../base/root";
 import { timedAsExpected } from "./checkoutCommand";
 import { writeProject } from "./previewCost";
@@ -13,13 +13,18 @@ export interface Peer {
   readonly measure: () => Promise<Timed>;
 }
 
-const programOf = (name: string): string => path.join(root, ".tools", "peers", "bin", name);
+const directoryOfPeers = path.join(root, ".tools", "peers");
 
-const versionOf = async (program: string): Promise<string> =>
-  /\d+\.\d+\.\d+/.exec(await outputOf(program, ["--version"]))?.[0] ?? "";
+const programOf = (name: string): string => path.join(directoryOfPeers, "bin", name);
+
+/** That of the installed package: this build of conftest does not know its own. */
+const versionOf = (name: string): string =>
+  readdirSync(path.join(directoryOfPeers, "conda-meta"))
+    .find((file) => file.startsWith(`${name}-`))
+    ?.split("-")[1] ?? "";
 
 /** Plans resources of the built-in provider, which needs no `tofu init`. */
-export async function tofuPlan(directory: string, resources: number): Promise<Peer> {
+export function tofuPlan(directory: string, resources: number): Peer {
   const blocks = Array.from(
     { length: resources },
     (_, index) =>
@@ -28,18 +33,18 @@ export async function tofuPlan(directory: string, resources: number): Promise<Pe
   const cwd = writeProject(path.join(directory, "tofu"), { "main.tf": blocks.join("") });
   const [tofu, prints] = [programOf("tofu"), new RegExp(`Plan: ${resources} to add`)];
   return {
-    name: `\`tofu plan\` ${await versionOf(tofu)}`,
+    name: `\`tofu plan\` ${versionOf("opentofu")}`,
     measure: () => timedAsExpected([tofu, "plan", "-no-color", "-input=false"], { cwd, prints }),
   };
 }
 
 /** @param plan the output of `pulumi preview --json` */
-export async function conftest(directory: string, plan: string): Promise<Peer> {
+export function conftest(directory: string, plan: string): Peer {
   const cwd = writeProject(path.join(directory, "conftest"), { "plan.json": plan });
   const [program, rules] = [programOf("conftest"), path.join(__dirname, "peers.rego")];
   const words = [program, "test", "--no-color", "--policy", rules, "plan.json"];
   return {
-    name: `conftest ${await versionOf(program)}`,
+    name: `conftest ${versionOf("conftest")}`,
     measure: () => timedAsExpected(words, { cwd, prints: /5 tests, 5 passed/ }),
   };
 }

@@ -65,8 +65,8 @@ async function compare(
       name: "the engine with as many ConfigMaps and an empty pack",
       measure: () => engine(pack, program),
     },
-    await tofuPlan(directory, resources),
-    await conftest(directory, plan),
+    tofuPlan(directory, resources),
+    conftest(directory, plan),
   ];
   const [ours = [], ...theirs] = await inRounds([
     previewIn(current),
