@@ -4,7 +4,7 @@
  * program to the engine, so that the engine needs only the simulated plugins. Any other resource is registered as a
  * component with the same type and inputs. The policy pack still gets it, and its outputs are unknown.
  */
-const { appendFileSync, existsSync } = require("node:fs");
+const { appendFileSync, existsSync, realpathSync } = require("node:fs");
 const { createRequire } = require("node:module");
 
 const runner = process.argv[1] ?? "";
@@ -97,7 +97,8 @@ function interceptRequests(sdk) {
 const isProgram = /\/@pulumi\/pulumi\/cmd\/run(\/index(\.js)?)?$/.test(runner);
 
 /** Loads a module as the SDK of the program does. */
-const sdk = (name) => createRequire(runner.replace(/\/cmd\/run.*$/, "/index.js"))(name);
+const sdk = (name) =>
+  createRequire(realpathSync(runner.replace(/\/cmd\/run.*$/, "/index.js")))(name);
 
 if (isProgram) interceptRequests(sdk);
 

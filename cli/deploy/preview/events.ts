@@ -236,6 +236,9 @@ const sortedBy = <Item>(items: readonly Item[], textOf: (item: Item) => string):
  * @param log event log of the engine: one JSON object a line
  * @param facts those of the same run
  */
+
+/** Of the standard error of a program. */
+const shownLines = 20;
 export function readEvents(log: string, facts: readonly RunFact[] = []): PreviewEvents {
   const events = log
     .split("\n")
@@ -313,7 +316,17 @@ export function readEvents(log: string, facts: readonly RunFact[] = []): Preview
         .toSorted(compare),
     ),
   ];
-  const errors = diagnostics("error").filter((message) => message !== "preview failed");
+  // A program that ends its own process has left the reason only on standard error.
+  const printed = eventsAt("diagnosticEvent")
+    .filter((event) => textAt(event, "severity") === "info#err")
+    .map((event) => textAt(event, "message").trimEnd());
+  const errors = diagnostics("error")
+    .filter((message) => message !== "preview failed")
+    .map((message) =>
+      /^an unhandled error occurred: .*exit code/.test(message)
+        ? [message, ...printed.slice(0, shownLines)].join("\n")
+        : message,
+    );
   return {
     // A program with an error may get no further than its providers, which alone are no plan.
     changes: changes.filter(({ group }) => errors.length === 0 || group !== providersGroup),
