@@ -1,9 +1,12 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
+import { resourceType } from "../../base/pulumi/resourceTypes";
+import { dummySecrets } from "../../simulation/engine/dummyStack";
 import { documentedProgram } from "../support/documentedCode";
 import { EngineProject, root } from "../support/engine";
 import { exampleInput } from "../support/examples";
+import { givenSecrets } from "../support/givenSecrets";
 import { pageBlock, readmeStackFile } from "../support/readme";
 
 /* The programs of `examples/components`, in stacks that have only secrets. */
@@ -14,14 +17,18 @@ const exampleOf = (name: string): string =>
 const pack = ["--policy-pack", path.join(root, "policies")];
 
 /** What a preview prints, and the URNs that it would create. */
-async function preview(program: string, config = {}) {
+async function preview(program: string, config = {}, secrets = dummySecrets) {
   const project = EngineProject.ofSources({ "index.ts": program });
   try {
     project.createStack("test");
-    project.configure("test", config);
+    project.configure("test", config, secrets);
     const args = ["preview", "--stack", "test", "--diff", "--suppress-outputs", ...pack];
     const { code, stdout, stderr } = await project.pulumi(args);
-    const urns = [...stdout.matchAll(/\[urn=(.+)\]/g)].map(([, urn = ""]) => urn).toSorted();
+    // With a stack file, the stack itself has the outputs of the cluster.
+    const urns = [...stdout.matchAll(/\[urn=(.+)\]/g)]
+      .map(([, urn = ""]) => urn)
+      .filter((urn) => !urn.includes(resourceType.clusterOutputs))
+      .toSorted();
     return {
       code,
       urns,
@@ -88,6 +95,17 @@ it("the application of the manual passes the policy pack", async () => {
   const { code, findings, urns } = await preview(cluster + block);
   expect([code, findings]).toEqual([0, null]);
   expect(urns).toContainEqual(expect.stringContaining(":Deployment::demo-app-whoami-server"));
+});
+
+it("the platform of the manual passes the policy pack, with the feature that its application needs", async () => {
+  const settings = /settings: (\{[^]*\}),\n\}\);/.exec(exampleOf("hybridCluster"))?.[1] ?? "";
+  const head = `import { createPlatform, EtcdSnapshots, HybridCluster, Vault } from "hybrid";
+const settings = ${settings};\n`;
+  const block = pageBlock("docs/pulumi/components.md", "ts title=platform.ts");
+  const { code, findings, urns } = await preview(head + block, {}, givenSecrets());
+  expect([code, findings]).toEqual([0, null]);
+  for (const part of ["hybrid:feature:postgres", "demo-app-gitea", "hybrid:backup:"])
+    expect(urns).toContainEqual(expect.stringContaining(part));
 });
 
 it("refuses by the shape in the code what it would refuse by a stack file", async () => {

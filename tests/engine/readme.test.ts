@@ -1,80 +1,88 @@
-import { readFileSync } from "node:fs";
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse } from "yaml";
 import { program, root } from "../../base/root";
 import { shellWord } from "../../base/shell";
-import { offlinePassphrase } from "../../simulation/engine/offlineEnvironment";
-import { EngineProject } from "../support/engine";
+import { EngineProject, finished } from "../support/engine";
 import { givenSecrets } from "../support/givenSecrets";
+import { linkPackages } from "../support/ownProject";
 import { readmeBlock, readmeStackFile } from "../support/readme";
 
-const { config } = parse(readmeStackFile()) as { readonly config: Record<string, unknown> };
+const pack = path.join(root, "policies");
+const ofMain = readmeBlock("ts");
+const [removed = "", added = ""] = readmeBlock("diff")
+  .split("\n")
+  .map((line) => line.slice(1));
+const ofBranch = ofMain.replace(removed, added);
 
-const [deployment = "", ciPreview = ""] = readmeBlock("sh", "pulumi up").split("\n\n");
-
-describe("with the README's stack file, its lines for", () => {
-  let project: EngineProject;
-  beforeAll(async () => {
-    project = EngineProject.ofProgram(["policies"]);
-    await project.pulumi(["stack", "init", "main"]);
-  });
-  afterAll(() => {
-    project.dispose();
-  });
-
-  it("CI preview the applications with the policy pack", async () => {
+it("the README's stack file passes the policy pack", async () => {
+  const { config } = parse(readmeStackFile()) as { readonly config: Record<string, unknown> };
+  const project = EngineProject.ofProgram();
+  try {
+    project.createStack("main");
     project.configure("main", config, givenSecrets());
-    const { code, stdout } = await project.shell(ciPreview);
-
+    const { code, stdout } = await project.pulumi([
+      "preview",
+      "--stack",
+      "main",
+      "--policy-pack",
+      pack,
+    ]);
     expect(stdout.match(/\[mandatory\].*\n.*\n.*/g)).toBeNull();
     for (const name of ["hybrid-cluster@v", "home-assistant", "gitea"])
       expect(stdout).toContain(name);
     expect(code).toBe(0);
-  });
-
-  // A whole deployment needs a control plane. The lab's drill `secrets` runs it, with the same pack.
-  it("plain Pulumi read the passphrase in keys/, and stop at a violated policy", async () => {
-    const exemption = {
-      rule: "pods-can-be-scheduled",
-      resource: "Deployment 'gitea/gitea'",
-      reason: "its node is added next week",
-      expires: "2020-01-01",
-    };
-    const expired = { ...config, "hybrid:policy": { exemptions: [exemption] } };
-    project.configure("main", expired, givenSecrets());
-    await project.shell(`mkdir keys && echo ${offlinePassphrase} >keys/main.passphrase`);
-    const { code, stdout } = await project.shell(deployment, {
-      PULUMI_CONFIG_PASSPHRASE: undefined,
-      PULUMI_SKIP_CONFIRMATIONS: "true",
-    });
-
-    expect(stdout).toContain("home-assistant");
-    expect(stdout).toMatch(/\[mandatory\].*exemptions-are-current/);
-    expect(project.existingAt("proxmoxve")).toEqual([]);
-    expect(code).not.toBe(0);
-  });
+  } finally {
+    project.dispose();
+  }
 });
 
-describe("with the README's large volume, the production example", () => {
-  const example = readFileSync(path.join(root, "Pulumi.prod.yaml"), "utf8");
-  const project = EngineProject.ofSources({
-    "Pulumi.prod.yaml": example + readmeBlock("yaml", "archive"),
-  });
-  afterAll(() => {
-    project.dispose();
-  });
-
-  /** The README wraps long lines. */
-  const unwrapped = (text: string): string => text.replaceAll(/\s+/g, " ").trim();
-
-  it("is refused with the lines that the README shows", async () => {
-    const hybrid = [process.execPath, ...program("cli/main.ts")].map(shellWord).join(" ");
-    const { code, stdout } = await project.shell(
-      `ln -s ${shellWord(root)}/policies . && ${hybrid} preview`,
+// A whole deployment needs a control plane. The drill `program` runs one, with the pack of the installed package.
+it("the README's line for Pulumi orders nothing for the program of the branch", async () => {
+  const project = EngineProject.ofSources({ "index.ts": ofBranch });
+  try {
+    project.createStack("dev");
+    project.configure("dev", {}, givenSecrets());
+    const line = readmeBlock("sh", "pulumi up").replace(
+      "node_modules/hybrid/policies",
+      shellWord(pack),
     );
+    const variables = { PULUMI_STACK: "dev", PULUMI_SKIP_CONFIRMATIONS: "true" };
+    const { code, stdout } = await project.shell(line, variables);
+    expect(stdout).toMatch(/\[mandatory\].*monthly-cost-is-within-budget/);
+    expect([code === 0, project.existingAt("hcloud")]).toEqual([false, []]);
+  } finally {
+    project.dispose();
+  }
+});
 
+it("the README's pull request is refused with the lines that it shows, and leaves the work tree alone", async () => {
+  const cwd = mkdtempSync(path.join(tmpdir(), "hybrid-readme-"));
+  const shell = (script: string) => finished("sh", ["-euc", script], { cwd, env: process.env });
+  const files = {
+    "Pulumi.yaml": "name: demo\nruntime: { name: nodejs, options: { typescript: false } }\n",
+    "package.json": "{}",
+    "index.js": `module.exports = require(${JSON.stringify(path.join(root, "start.js"))});`,
+    "index.ts": ofMain,
+    ".gitignore": "node_modules\n.tools\n",
+  };
+  try {
+    for (const [name, text] of Object.entries(files)) writeFileSync(path.join(cwd, name), text);
+    linkPackages(cwd);
+    symlinkSync(root, path.join(cwd, "node_modules", "hybrid"));
+    symlinkSync(path.join(root, ".tools"), path.join(cwd, ".tools"));
+    const identity = "-c user.name=a -c user.email=a@example.org -c commit.gpgsign=false";
+    await shell(`git init -qb main && git add -A && git ${identity} commit -qnm main`);
+    writeFileSync(path.join(cwd, "index.ts"), ofBranch);
+    const hybrid = [process.execPath, ...program("cli/main.ts")].map(shellWord).join(" ");
+    const { code, stdout } = await shell(`${hybrid} preview --base main`);
+
+    const unwrapped = (text: string): string => text.replaceAll(/\s+/g, " ").trim();
     for (const shown of readmeBlock("text", "Rejected by the policy pack").split("…"))
       expect(unwrapped(stdout)).toContain(unwrapped(shown));
-    expect(code).toBe(1);
-  });
+    expect([code, (await shell("git status --porcelain")).stdout]).toEqual([1, " M index.ts\n"]);
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
 });
