@@ -1,8 +1,8 @@
 import { PassphraseCipher } from "../../base/secrets/passphraseCipher";
 import type { ParsedStackFile } from "../../platform/stackFile/parsedStackFile";
-import { readParsedStack } from "../../platform/stackFile/stackFile";
 import { valueAt } from "../../base/values";
 import type { StackContext } from "./context";
+import { readStoredFile } from "./readStack";
 
 type Entries = readonly (readonly [key: string, value: string | undefined])[];
 
@@ -32,7 +32,7 @@ export async function decryptedSecrets({
 }: Pick<StackContext, "pulumi" | "directory" | "stack">): Promise<
   Readonly<Record<string, string>>
 > {
-  const file = readParsedStack(directory, stack);
+  const file = readStoredFile(directory, stack);
   const entries =
     byPassphrase(file) ??
     Object.entries(await pulumi.decryptedConfig(file.text))

@@ -1,4 +1,5 @@
 import { FixableError } from "../../base/fixableError";
+import { settingsPlace } from "../../config/problems/wording";
 import type { Invocation, Run } from "./command";
 import { extended } from "./context";
 import { refuseLab } from "./refuseLab";
@@ -16,7 +17,7 @@ function sectionOf(
   const feature = settings.features?.find((candidate) => candidate.key === key);
   if (feature !== undefined) return feature.own;
   throw new FixableError(
-    `hybrid:${key}: is missing in Pulumi.${stack}.yaml`,
+    `hybrid:${key}: is missing in ${settingsPlace(stack)}`,
     "add the section, and run 'hybrid up'",
   );
 }

@@ -3,11 +3,11 @@ import path from "node:path";
 import { FixableError } from "../../base/fixableError";
 import { PassphraseCipher } from "../../base/secrets/passphraseCipher";
 import { projectDirectory } from "../../base/root";
-import { readParsedStack } from "../../platform/stackFile/stackFile";
 import { stackNames } from "../../base/pulumi/stackNames";
 import type { Needs } from "../base/command/definition";
 import type { StackContext } from "./context";
 import { readingOfPulumi, readingsOf } from "./passphraseFile";
+import { readStoredFile } from "./readStack";
 
 /** The folder of a project with the keys that `hybrid init` generates. Git ignores it. */
 export const keysFolder = "keys";
@@ -116,7 +116,7 @@ export function useStoredPassphrase(stack: string, directory = projectDirectory(
 
 /** `encryptionsalt` of a stack file; undefined with another secrets provider. */
 export function saltOfStackFile(directory: string, stack: string): string | undefined {
-  const salt = readParsedStack(directory, stack).yaml.document.get("encryptionsalt");
+  const salt = readStoredFile(directory, stack).yaml.document.get("encryptionsalt");
   return typeof salt === "string" ? salt : undefined;
 }
 

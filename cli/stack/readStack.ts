@@ -15,6 +15,7 @@ import { sharedStackFile } from "../../platform/stackFile/stackText";
 import { stackFileYaml } from "../../simulation/engine/dummyStack";
 import type { ProgramAnswer } from "./program/answer";
 import { askProgram, encryptedValue } from "./program/askProgram";
+import { selectedStack } from "./selectedStack";
 
 /* The one place from which a command gets the written settings, whether a stack file or a program has them. */
 
@@ -68,11 +69,17 @@ function textWith(file: ParsedStackFile, answer: ProgramAnswer): string {
   });
 }
 
-/** Pulumi writes the file of a stack only when it has a value to store. */
-const storedFile = (directory: string, stack: string, features?: Features): ParsedStackFile =>
-  stackNames(directory).length === 0
-    ? sharedStackFile("", features)
-    : readParsedStack(directory, stack, features);
+/**
+ * Pulumi writes the file of a stack only when it has a value to store, so it is empty
+ * for the first stack, and for the one that `pulumi stack init` has selected.
+ */
+function storedFile(directory: string, stack: string, features?: Features): ParsedStackFile {
+  const names = stackNames(directory);
+  const isUnwritten =
+    !names.includes(stack) &&
+    (names.length === 0 || (stack !== "lab" && stack === selectedStack(directory, process.env)));
+  return isUnwritten ? sharedStackFile("", features) : readParsedStack(directory, stack, features);
+}
 
 function answerFor(
   directory: string,
@@ -88,6 +95,12 @@ function answerFor(
 /** What the program of a stack hands over. Undefined if the settings are in the stack file. */
 export const programOf = (directory: string, stack: string): ProgramAnswer | undefined =>
   answerFor(directory, stack, storedFile(directory, stack));
+
+/** The file of a stack, for its key and its secrets. Only a program can do without one. @throws StackFileError */
+export const readStoredFile = (directory: string, stack: string): ParsedStackFile =>
+  stackNames(directory).includes(stack) || programOf(directory, stack) === undefined
+    ? readParsedStack(directory, stack)
+    : sharedStackFile("");
 
 /**
  * The written settings and the configuration of a stack, in the form of a stack file. For a program, the result has

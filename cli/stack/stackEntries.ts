@@ -1,16 +1,25 @@
-import { readFileSync } from "node:fs";
+// @lazyImports
 import path from "node:path";
 import { parse } from "yaml";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../base/json";
+import { tryRead } from "../base/files/tryRead";
 import { ownStacks, selectStack } from "./selectStack";
+import { programOf } from "./readStack";
 
 /* Reads lists of a stack file without its schema: quickly, and also from a file with problems. */
 
 function entriesOf(directory: string, stack: string, key: string): readonly JsonObject[] {
   try {
-    const text = readFileSync(path.join(directory, `Pulumi.${stack}.yaml`), "utf8");
+    const text = tryRead(path.join(directory, `Pulumi.${stack}.yaml`))?.toString() ?? "";
     const file = parse(text, { merge: true, logLevel: "error" }) as Json;
-    return [`hybrid:${key}`, key].flatMap((spelling) => objectsAt(file, "config", spelling));
+    const written = (section: string): readonly JsonObject[] =>
+      [`hybrid:${section}`, section].flatMap((spelling) => objectsAt(file, "config", spelling));
+    // Only a file without nodes can belong to a program, which must be run.
+    const isOfFile = [key, "nodes"].some((section) => written(section).length > 0);
+    const program = isOfFile ? undefined : programOf(directory, stack);
+    if (program === undefined) return written(key);
+    const workers = key === "nodes" ? objectsAt(program.workers as Json) : [];
+    return [...objectsAt(program.clusters[0]?.settings as Json, key), ...workers];
   } catch {
     return [];
   }

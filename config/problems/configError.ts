@@ -3,7 +3,7 @@ import { findingLines } from "./finding";
 import type { Change, Remedy } from "./fix";
 import { printedEdit, printedFix, printsCommand } from "./printedFix";
 import type { Problem } from "./problem";
-import { isInCode, keyName } from "./wording";
+import { isInCode, keyName, worded } from "./wording";
 import { isDecrypted, secretMask, withoutDecrypted } from "./decrypted";
 import type { StackDocument } from "../file/stackDocument";
 
@@ -27,6 +27,8 @@ export function formatProblem(
 
   // The usual fix can contain the corrected value, and would store it in clear.
   const hidesValue = isDecrypted(problem.path) && message.includes(secretMask);
+  if (hidesValue && isInCode())
+    return withFix("correct the secret from which the program takes it");
   if (hidesValue) return withFix(encryptedSettingCommand(problem.path, stack));
 
   const edit = asEdit ? printedEdit(problem, stack, file) : undefined;
@@ -94,7 +96,7 @@ export class ConfigError extends RunError {
    * @param file for the lines of edits
    */
   public constructor(problems: readonly Problem[], stack?: string, file?: StackDocument) {
-    super(reportOf(problems, stack, file));
+    super(worded(reportOf(problems, stack, file)));
     this.name = "ConfigError";
     this.problems = problems;
   }

@@ -1,5 +1,6 @@
 import { shellWord } from "../../base/shell";
 import { withReferences } from "./references";
+import { isInCode, keyName, staysInConfig } from "./wording";
 
 /* A fix as a typed value, and its text. `printedFix.ts` adapts it to the file of one stack. */
 
@@ -56,10 +57,28 @@ export function changeCommand({ path, value }: Change, stack?: string): string {
   return `${configCommand("set", stack)} --path ${options}${key} ${shellWord(String(value))}`;
 }
 
-/** The text of a remedy, with commands for its changes. */
+/** A change as an edit in words. @param key how the owner writes its path */
+export function editOf(key: string, { value, isPlaceholder }: Change): string {
+  if (value === undefined) return `remove ${key}`;
+  return `set ${key} to ${isPlaceholder ? String(value) : JSON.stringify(value)}`;
+}
+
+export function joinEdits(edits: readonly string[], alternative: string | undefined): string {
+  const joined = edits.join("; ");
+  return alternative === undefined ? joined : `${alternative}, or ${joined}`;
+}
+
+/** Whether only an edit of a program makes a change. */
+export const isChangeOfCode = ({ path }: Change): boolean => isInCode() && !staysInConfig(path);
+
+/** The text of a remedy, with commands for the changes of a stack's configuration. */
 export function remedyText(remedy: Remedy, stack?: string): string {
   switch (remedy.kind) {
     case "changes": {
+      if (remedy.changes.some(isChangeOfCode)) {
+        const edits = remedy.changes.map((change) => editOf(keyName(change.path), change));
+        return joinEdits(edits, remedy.alternative);
+      }
       const commands = remedy.changes.map((change) => changeCommand(change, stack)).join(" && ");
       return remedy.alternative === undefined
         ? commands

@@ -1,8 +1,16 @@
 import { isCollection, isScalar, isSeq } from "yaml";
-import { type Change, changeCommand, type Remedy, remedyText } from "./fix";
+import {
+  type Change,
+  changeCommand,
+  editOf,
+  isChangeOfCode,
+  joinEdits,
+  type Remedy,
+  remedyText,
+} from "./fix";
 import { isError, parsePath, type Problem } from "./problem";
 import { isEncrypted } from "../names/coreSecrets";
-import { isInCode, keyName } from "./wording";
+import { isCommandForCode, isInCode, keyName, staysInConfig } from "./wording";
 import type { StackDocument } from "../file/stackDocument";
 
 type Keys = ReturnType<typeof parsePath>;
@@ -46,24 +54,14 @@ export function printsCommand(remedy: Remedy, file?: StackDocument): boolean {
   return file === undefined || remedy.changes.every((change) => commandWorks(change, file));
 }
 
-function editOf(key: string, { value, isPlaceholder }: Change): string {
-  if (value === undefined) return `remove ${key}`;
-  return `set ${key} to ${isPlaceholder ? String(value) : JSON.stringify(value)}`;
-}
-
-function joinEdits(edits: readonly string[], alternative: string | undefined): string {
-  const joined = edits.join("; ");
-  return alternative === undefined ? joined : `${alternative}, or ${joined}`;
-}
-
 /** A change as an edit in words. */
 export const editFor = (change: Change): string => editOf(`hybrid:${change.path}`, change);
 
 /** A change as a command, or as an edit of settings in code. */
 export const printedChange = (change: Change, stack?: string): string =>
-  isInCode() ? editOf(keyName(change.path), change) : changeCommand(change, stack);
+  isChangeOfCode(change) ? editOf(keyName(change.path), change) : changeCommand(change, stack);
 
-/** `hybrid secret set` needs a stack file, so settings in code get the command of Pulumi. */
+/** No command of `hybrid` works on an inline program, or on one with several clusters. */
 function secretFixInCode({ before, key, from }: Extract<Remedy, { kind: "secret" }>): string {
   const earlierStep = before ? `${before}: ` : "";
   const input = from ? ` < ${from}` : "";
@@ -119,10 +117,19 @@ export function printedEdit(
   return joinEdits(remedy.changes.map(editWithPlace), remedy.alternative);
 }
 
+/** A program has no lines to name. Its secrets and `hybrid:policy` are in the stack's configuration. */
+function programFix(problem: Problem, stack: string | undefined): string {
+  const { remedy, path } = problem;
+  if (remedy.kind === "edit" && staysInConfig(path))
+    return `in ${stack === undefined ? "the stack's configuration" : `Pulumi.${stack}.yaml`}, ${remedy.edit}`;
+  const avoidsCommand = remedy.kind === "secret" && !isCommandForCode();
+  return remedy.kind === "edit" || avoidsCommand ? fixInCode(remedy) : remedyText(remedy, stack);
+}
+
 /** The fix of a problem in one stack: a command that names the stack, or an edit that names file and line. */
 export function printedFix(problem: Problem, stack?: string, file?: StackDocument): string {
   const { remedy } = problem;
-  if (isInCode()) return fixInCode(remedy);
+  if (isInCode()) return programFix(problem, stack);
   if (printsCommand(remedy, file)) return remedyText(remedy, stack);
   return printedEdit(problem, stack, file) ?? remedyText(remedy, stack);
 }

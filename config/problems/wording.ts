@@ -1,13 +1,10 @@
 // @lazyImports
 import * as pulumi from "@pulumi/pulumi";
-import { allSecretKeys } from "../names/coreSecrets";
 import { ofRun } from "../../base/pulumi/run";
 import { withoutDecrypted } from "./decrypted";
+import { withReferences } from "./references";
 
-/*
- * A cluster with its settings in code has neither a stack file nor the command. The path and the remedy of a problem
- * are printed for it. Free text can contain an owner's values, so it stays as it is, and gets a note.
- */
+/* Messages are written in the words of a stack file. For a cluster with its settings in code, they are translated here. */
 
 const run = ofRun(() => ({ isInCode: false, warnings: new Set<string>() }));
 
@@ -28,48 +25,53 @@ export function wordCommandForCode(isOn: boolean): void {
   isCommandInCode = isOn;
 }
 
+export const isCommandForCode = (): boolean => isCommandInCode;
+
 export const isInCode = (): boolean => isCommandInCode || (hasRunInCode && run().isInCode);
 
-const staysInConfig = (key: string): boolean => key === "policy" || allSecretKeys.includes(key);
+/** How the key of a secret ends. This layer does not know the secrets of the features. */
+const secretEnding =
+  /[a-z](Authorization|Certificate|Credentials|Key|KeyId|Password|Secret|Token|Url)$/;
+
+/** Whether a program too has this path in the stack's configuration. */
+export function staysInConfig(path: string): boolean {
+  const section = path.replace(/\W.*/s, "");
+  return section === "policy" || secretEnding.test(section);
+}
 
 /** A path of the settings as the owner of this run writes it. */
 export const keyName = (path: string): string =>
   isInCode() && !staysInConfig(path) ? `settings.${path}` : `hybrid:${path}`;
 
-const page = "docs/pulumi/components.md";
-const noteStart = "\nWith settings in code: ";
+/** Where the owner writes the settings of a stack. */
+export const settingsPlace = (stack: string): string =>
+  isInCode() ? "the program" : `Pulumi.${stack}.yaml`;
 
-/** What replaces a command of `hybrid`. */
-const equivalents: Readonly<Record<string, string>> = {
-  up: "run 'pulumi up'",
-  upgrade: `see ${page}#upgrade`,
-  "replace-node": `see ${page}#replace-a-node`,
-  secret: `see ${page}#secrets`,
-  credentials: "run 'pulumi stack output kubeconfig --show-secrets'",
-  doctor: "run 'talosctl health'",
-  recover: "run 'pulumi refresh'",
-};
+/** The command that creates a stack. */
+export const stackCreation = (stack: string): string =>
+  isInCode() ? `pulumi stack init ${stack}` : `hybrid init --stack ${stack}`;
 
-const command =
-  /(?<=\bhybrid )(up|upgrade|replace-node|secret|recover|restore|destroy|credentials|doctor|status|render|backup|node|app|state)\b/g;
+/** Not within an image or a URN, no type token, and no argument of `pulumi config`. */
+const sectionKey = /(?<=^|[\s('`])(?<!--path '?)hybrid:([a-z]\w*)\b(?![:-]\w)/g;
 
-/** Adds a line on the keys and commands that a text names, for a program with settings in code. */
-function forCode(text: string): string {
-  if (text.includes(noteStart)) return text;
-  const keys = text.match(/(?<=(?:^|[\s(])hybrid:)\w+\b(?!:\w)/g) ?? [];
-  const notes = new Set([
-    ...keys.filter((key) => !staysInConfig(key)).map((key) => `hybrid:${key} is settings.${key}`),
-    ...(text.match(command) ?? []).map(
-      (name) => `for 'hybrid ${name}', ${equivalents[name] ?? `see ${page}#without-the-command`}`,
-    ),
-  ]);
-  return notes.size === 0 ? text : text + noteStart + [...notes].join("; ");
+/** Not as the folder of other files, and not as the place of `hybrid:policy`. */
+const placeOfSettings =
+  /(?<!beside |relative to |hybrid:policy of )\b([Tt]he) stack file\b(?!: hybrid:policy)/g;
+
+function lineForCode(line: string): string {
+  const withKeys = withReferences(line, sectionKey, (key, section) =>
+    staysInConfig(section) ? key : `settings.${section}`,
+  );
+  return withReferences(withKeys, placeOfSettings, (_, article) => `${article} program`);
 }
 
-/** Adds that line only if this run has its settings in code. */
+/** A message with `settings.<section>` for `hybrid:<section>`, and "the program" for "the stack file". Quoted values stay. */
+export const forCode = (text: string): string => text.split("\n").map(lineForCode).join("\n");
+
+/** A message in the words of the owner of this run. Each text passes this where it leaves the program or the command. */
 export const worded = (text: string): string => (isInCode() ? forCode(text) : text);
 
-/** Adds that line to an error in place, so that it keeps its class. */
+/** Words an error in place, so that it keeps its class. */
 export function wordedError(error: unknown): unknown {
   if (!(error instanceof Error) || worded(error.message) === error.message) return error;
   const message = worded(error.message);

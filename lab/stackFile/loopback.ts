@@ -16,6 +16,7 @@ import { validate } from "../../platform/settings/validate";
 import { textOrEmpty, valueAt } from "../../base/values";
 import { features } from "../../platform/features";
 import { dummyStackFile, stackFileYaml } from "../../simulation/engine/dummyStack";
+import { isInCode } from "../../config/problems/wording";
 import { LabError } from "../labError";
 import {
   ipv4InText,
@@ -165,7 +166,7 @@ export function onLoopback(
   if (settings === undefined) {
     const lines = problems.map(({ path, message }) => `\n  hybrid:${path}: ${message}`);
     throw new LabError(
-      `${file} is invalid with loopback addresses:${lines.join("")}\nFix: remove these settings in a copy of the file`,
+      `${isInCode() ? "the program" : file} is invalid with loopback addresses:${lines.join("")}\nFix: remove these settings in a copy of ${isInCode() ? "it" : "the file"}`,
     );
   }
   refuseRemoteHosts(settings, Object.fromEntries(own.map(([key]) => [key, copy.config[key]])));

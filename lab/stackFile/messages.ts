@@ -10,6 +10,9 @@ const configCommand = new RegExp(
   "g",
 );
 
+/** A fix for settings in code. It names no file. */
+const editOfCode = /\b(?:set settings\.|set node\.|in the (?:settings|program), ).*/g;
+
 /**
  * Rewrites a message of the program, which reads the lab's copy, so that its fixes change the owner's file. They
  * become edits, because that file needs no stack. Commands for the lab's state and nodes stay.
@@ -21,6 +24,7 @@ export function forSourceFile(message: string, { file, addresses = {} }: SourceR
     edit.replaceAll(ipv4InText, (address) => originals.get(address) ?? address);
   return (
     message
+      .replaceAll(editOfCode, withOriginals)
       // The copy has other lines.
       .replaceAll(
         /\bin (?:line \d+ of )?Pulumi\.lab\.yaml, (.*)/g,

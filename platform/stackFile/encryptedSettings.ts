@@ -31,7 +31,7 @@ export const encryptionWarnings = (file: ParsedStackFile): readonly Problem[] =>
     .map((path) => ({
       path: z.core.toDotPath(path),
       message:
-        "is encrypted only in the stack file; the state and saved plans can contain it in clear",
+        "is encrypted only in the stack's configuration; the state and saved plans can contain it in clear",
       ...editFix(
         "encrypt only single values that stay secret (docs/reference/stack-file.md#encrypted-settings), or restrict access to the state",
       ),

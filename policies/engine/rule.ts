@@ -9,6 +9,7 @@ import {
   type StackValidationPolicy,
 } from "@pulumi/policy";
 import { offeredExemption } from "../../config/problems/exemption";
+import { forCode } from "../../config/problems/wording";
 import { declaredInputs } from "../read/contents/declaredInputs";
 import { changesOf } from "../read/patches/changes";
 import {
@@ -29,6 +30,7 @@ import { type OfferedKey, offerLine, policySettings } from "./stackFileLine";
 import { notingUnchecked } from "./uncheckedValues";
 import { withoutSecrets } from "./secretValues";
 import { violationText } from "./violation";
+import { currentStack } from "./currentStack";
 
 /** A violation: the resource, its value, and the expected value. */
 export interface Finding {
@@ -115,10 +117,11 @@ function messageOf(finding: Finding, texts: RuleTexts<Thresholds>, urn: string):
     { ...finding, subject, fix: patchFix(rule, urn) ?? finding.fix },
     urn,
   );
-  const text = violationText({
+  const written = violationText({
     problem: `${shown.subject}: ${shown.actual}, expected ${shown.expected}`,
     fix: shown.fix ?? remediationSteps,
   });
+  const text = currentStack().isInCode ? forCode(written) : written;
   const { allowedBy, allowedIn } = shown;
   if (allowedBy !== undefined)
     return text + offerLine(allowedIn ? allowedBy : policySettings(rule, allowedBy), allowedIn);

@@ -14,7 +14,7 @@ import {
 } from "../../api";
 import { publicRoute } from "../../platform/apps/components/publicRoute";
 import { removalFix, secretFix, settingFix } from "../../config/problems/fix";
-import { worded, wordForCode } from "../../config/problems/wording";
+import { wordForCode } from "../../config/problems/wording";
 import { allSecretKeys } from "../../config/names/coreSecrets";
 import { exampleInput } from "../support/examples";
 import { recordRequests } from "../support/recordProgram";
@@ -268,23 +268,6 @@ describe("a message for settings in code", () => {
     await setMocks();
     wordForCode();
     expect(printedFix({ path: "", message: "", ...fix })).toBe(expected);
-  });
-
-  it.each([
-    [
-      "Fix: hybrid upgrade --stack prod",
-      "for 'hybrid upgrade', see docs/pulumi/components.md#upgrade",
-    ],
-    [
-      "the whole value that 'hybrid node add' prints",
-      "for 'hybrid node', see docs/pulumi/components.md#without-the-command",
-    ],
-    ["add it to hybrid:nodes, not to hybrid:policy", "hybrid:nodes is settings.nodes"],
-  ])("keeps the text %s, and adds one note", async (text, note) => {
-    await setMocks();
-    expect(worded(text)).toBe(text);
-    wordForCode();
-    expect(worded(worded(text))).toBe(`${text}\nWith settings in code: ${note}`);
   });
 });
 

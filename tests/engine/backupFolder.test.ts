@@ -80,7 +80,7 @@ function expectDeployment({ code, stdout }: Finished): void {
 
 it("refuses the folder of an earlier cluster before it creates a key, and passes with the printed waiver", async () => {
   const refused = await up();
-  expectRefusal(refused, earlier, "hybrid:backup.prefix main-", "With settings in code");
+  expectRefusal(refused, earlier, 'set settings.backup.prefix to "main-');
   const [, waiver] = new RegExp(`${skipVariable}=(\\S+)`).exec(refused.stdout) ?? [];
   const waived = await up({ [skipVariable]: waiver });
   expectDeployment(waived);

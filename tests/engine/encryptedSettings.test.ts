@@ -164,7 +164,7 @@ it("the offline verdict accepts encrypted credentials without a passphrase", asy
   project = EngineProject.ofSources({ ...packFiles, "Pulumi.prod.yaml": stackFile });
   const { code, stdout } = await project.hybrid(["preview"]);
   expect(code === 0 || stdout).toBe(true);
-  expect(stdout).not.toContain("encrypted only in the stack file");
+  expect(stdout).not.toContain("encrypted only in the stack's configuration");
 });
 
 it("marks a secret of the configuration that an own program writes into its settings", async () => {

@@ -73,7 +73,7 @@ it.each<[string, OwnProgram, RegExp]>([
       settings: { ...settings, cluster: { ...settings.cluster, kubernetesVersion: "v1.35.0" } },
       hasParent: true,
     },
-    /settings\.cluster\.kubernetesVersion: .*got "v1\.35\.0"[^]*docs\/pulumi\/components\.md#upgrade/,
+    /settings\.cluster\.kubernetesVersion: .*got "v1\.35\.0".*Fix: hybrid upgrade --stack prod/,
   ],
   [
     "to invalid settings that the program catches",

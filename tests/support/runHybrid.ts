@@ -1,7 +1,7 @@
 import { Readable, Writable } from "node:stream";
 import { exitCodeOf } from "../../cli/base/command/exitCodes";
 import type { KeyMaker, Machine } from "../../cli/base/machine";
-import { printableLines } from "../../cli/base/terminal/printable";
+import { printedMessage } from "../../cli/base/terminal/printable";
 import { ensurePlugins } from "../../cli/base/tools/plugins";
 import { runCommandLine } from "../../cli/commandLine/runCommandLine";
 import { extended, type StackContext } from "../../cli/stack/context";
@@ -217,7 +217,7 @@ export async function runHybrid(
   const words = typeof line === "string" ? line.split(" ") : line;
   const code = await runCommandLine(words, { machine, interruption, stopAtOnce: () => undefined })
     .catch((error: unknown) => {
-      machine.streams.stderr.write(`${printableLines(messageOf(error))}\n`);
+      machine.streams.stderr.write(`${printedMessage(messageOf(error))}\n`);
       return exitCodeOf(error);
     })
     .finally(() => {

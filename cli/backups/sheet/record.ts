@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { isOlder } from "../../../base/versions";
 import { replaceFile } from "../../../base/replaceFile";
@@ -33,6 +33,10 @@ export async function recordSheet(context: SheetSource, version = runningVersion
   const { directory, stack } = context;
   createKeysFolder(directory);
   replaceFile(recordFile(directory, stack), `${await digestOf(context)} ${version}`);
+}
+
+export function forgetSheet({ directory, stack }: Pick<SheetSource, "directory" | "stack">): void {
+  rmSync(recordFile(directory, stack), { force: true });
 }
 
 function readRecord({ directory, stack }: SheetSource): SheetRecord | undefined {

@@ -3,7 +3,7 @@ import type { Socket } from "node:net";
 import { constants } from "node:os";
 import { messageOf } from "../../../base/messageOf";
 import { interruptSignals } from "../../../base/processes";
-import { printableLines } from "../terminal/printable";
+import { printedMessage } from "../terminal/printable";
 
 /**
  * gRPC leaves the socket of a timed-out call open. If the host drops packets, it holds the process for two minutes.
@@ -60,7 +60,7 @@ export function command(
     } catch (error) {
       if (signalCode === undefined) throw error;
       const isBare = (error as Partial<Error> | undefined)?.name === "AbortError";
-      process.stderr.write(`${isBare ? "interrupted" : printableLines(messageOf(error))}\n`);
+      process.stderr.write(`${isBare ? "interrupted" : printedMessage(messageOf(error))}\n`);
       return signalCode;
     } finally {
       endAttempts();
@@ -82,7 +82,7 @@ export function runMain(
       process.exitCode = code;
     },
     (error: unknown) => {
-      process.stderr.write(`${printableLines(messageOf(error))}\n`);
+      process.stderr.write(`${printedMessage(messageOf(error))}\n`);
       process.exitCode = errorCode(error);
     },
   );

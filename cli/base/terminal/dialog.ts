@@ -1,4 +1,5 @@
 import type { Readable, Writable } from "node:stream";
+import { worded } from "../../../config/problems/wording";
 
 export interface Choice {
   readonly value: string;
@@ -61,7 +62,7 @@ export async function promptDialog(
       answerOf(() => multiselect({ message, options: [...choices], initialValues, ...on }), signal),
   };
   const logged = (write: typeof log.step) => (line: string) => {
-    write(line, { output });
+    write(worded(line), { output });
   };
   return { prompts, say: logged(log.step), warn: logged(log.warn), show };
 }

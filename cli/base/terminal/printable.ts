@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
+import { worded } from "../../../config/problems/wording";
 
 export const withoutControls = (text: string): string =>
   stripVTControlCharacters(text)
@@ -8,6 +9,13 @@ export const withoutControls = (text: string): string =>
 /** A text of several lines that cannot control a terminal. It keeps newlines and tabs. */
 export const printableLines = (text: string): string =>
   stripVTControlCharacters(text).replaceAll(/(?![\t\n])[\p{Cc}\p{Cf}]/gu, "");
+
+/** A message of a command as it is printed. */
+export const printedMessage = (text: string): string => worded(printableLines(text));
+
+/** A report as JSON, with each text worded as a message. */
+export const reportJson = (report: unknown): string =>
+  JSON.stringify(report, (_, part: unknown) => (typeof part === "string" ? worded(part) : part), 2);
 
 /** The text of another program or a server, as one line that cannot control a terminal. */
 export function printable(text: string, length = 400): string {

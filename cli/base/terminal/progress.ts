@@ -1,5 +1,5 @@
 import { styleText } from "node:util";
-import { printableLines } from "./printable";
+import { printableLines, printedMessage } from "./printable";
 import { fitted } from "./wrap";
 
 /** The part of a stream that the display needs. */
@@ -78,14 +78,14 @@ export class Progress {
   /** Sets what the current phase waits for, such as `waiting for server vps-0`. */
   public status(detail: string): void {
     const phase = this.#phases.at(-1);
-    if (phase) phase.detail = printableLines(detail.replace(/\s+/g, " "));
+    if (phase) phase.detail = printedMessage(detail.replace(/\s+/g, " "));
   }
 
   /** Prints a line that stays, also during a phase. */
   public readonly say = (line: string): void => {
     const isDrawn = this.#hasStatusLine && this.#phases.length > 0;
     this.#screen.write(
-      `${isDrawn ? eraseLine : ""}${fitted(this.#screen, printableLines(line))}\n`,
+      `${isDrawn ? eraseLine : ""}${fitted(this.#screen, printedMessage(line))}\n`,
     );
     if (isDrawn) this.#draw();
   };

@@ -3,8 +3,9 @@ import { createInterface } from "node:readline";
 import { addAbortSignal, type Readable, type Writable } from "node:stream";
 import { FixableError } from "../../../base/fixableError";
 import { bytesUpTo } from "../../../base/bytesUpTo";
+import { worded } from "../../../config/problems/wording";
 import { answerOf, type Dialog, promptDialog } from "./dialog";
-import { printableLines } from "./printable";
+import { printableLines, printedMessage, reportJson } from "./printable";
 import type { Screen } from "./progress";
 import { fitted } from "./wrap";
 
@@ -43,21 +44,31 @@ export class Terminal {
 
   /** Prints a result on standard output. */
   public readonly print = (text: string): void => {
+    this.streams.stdout.write(`${printedMessage(text)}\n`);
+  };
+
+  /** Prints what an owner has stored, such as a password or the name of a file. */
+  public readonly printData = (text: string): void => {
     this.streams.stdout.write(`${printableLines(text)}\n`);
   };
 
   /** Prints a screen for a person. */
   public readonly show = (text: string): void => {
-    this.print(fitted(this.streams.stdout, text));
+    this.print(fitted(this.streams.stdout, worded(text)));
   };
 
   public readonly json = (value: unknown): void => {
     this.streams.stdout.write(`${JSON.stringify(value, undefined, 2)}\n`);
   };
 
+  /** `json` for a report, whose texts are messages. */
+  public readonly report = (value: unknown): void => {
+    this.streams.stdout.write(`${reportJson(value)}\n`);
+  };
+
   /** Prints on standard error, so that a script does not read the text as a result. */
   public readonly note = (text: string): void => {
-    this.streams.stderr.write(`${printableLines(text)}\n`);
+    this.streams.stderr.write(`${printedMessage(text)}\n`);
   };
 
   public readonly warn = (text: string): void => {
@@ -71,7 +82,7 @@ export class Terminal {
    */
   public async ask(question: string, again: string | null = question): Promise<string> {
     const { stdin, stdout } = this.streams;
-    stdout.write(`${fitted(stdout, question)} `);
+    stdout.write(`${fitted(stdout, worded(question))} `);
     if (!stdin.readableEnded) {
       const lines = createInterface({ input: stdin, signal: this.interruption });
       for await (const line of lines) {

@@ -136,6 +136,6 @@ export async function run(invocation: Invocation<{ readonly json: boolean }>): P
   const login = await firstLoginOf(settings, args[0] ?? "", cluster);
   const { note = "", ...values } = login;
   if (options.json) terminal.json(login);
-  else terminal.print(`${table(Object.entries(values))}\n${note}`.trimEnd());
+  else terminal.printData(`${table(Object.entries(values))}\n${note}`.trimEnd());
   return 0;
 }

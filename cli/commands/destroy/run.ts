@@ -9,6 +9,7 @@ import { type ExportedState, pendingOperations } from "../../../base/pulumi/stat
 import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { siteOfClass } from "../../../config/model/storage/volumeClasses";
 import type { Site } from "../../../config/sections/settings";
+import type { Change } from "../../../config/problems/fix";
 import { keptOwnerId } from "../../../config/deployed/state/dnsOwner";
 import { type StoredData, storedData } from "../../backups/data/stored";
 import { removeJournal } from "../../backups/loss/journal";
@@ -28,10 +29,10 @@ import { withHosts, without, withoutUnusedProviders } from "../../deploy/removal
 import { hasGateway } from "../../deploy/up/verification";
 import type { Invocation } from "../../stack/command";
 import { extended } from "../../stack/context";
-import { changeSettings } from "../../stack/project/editWithPulumi";
 import { removeCorruptAttributes, unlock } from "../../stack/state/lock";
 import { fatesOf, referenceOf, resourceNameOf } from "../../stack/state/resources";
 import { logFileOf } from "../../stack/state/runEngine";
+import { changeSettings, stopForProgram } from "../../stack/project/writeSettings";
 import { claimsInCluster, claimsInState, claimsOnMachines } from "./claims";
 import { deleteResources, deleteVolumes, type DestroySteps, removeProtections } from "./execute";
 import { inventoryOf, requireTokens } from "./inventory";
@@ -61,6 +62,8 @@ interface Survey {
   readonly plan: DestroyPlan;
   readonly destruction: Destruction;
   readonly isContinued: boolean;
+  /** The settings that keep what only the state knows. */
+  readonly changes: readonly Change[];
   /** Whether the cluster responds, and has its data. The backup of an empty one would become the newest. */
   readonly canBackUp: boolean;
   readonly warnings: readonly string[];
@@ -144,6 +147,7 @@ async function survey(invocation: DestroyInvocation): Promise<Survey> {
       ...(keptClaims.length > 0 && { keptClaims }),
     },
     isContinued: started !== undefined,
+    changes: keptOwnerId(settings, resources),
     canBackUp: live !== undefined && hasGateway(state) && !isRestoring,
     warnings,
   };
@@ -208,18 +212,14 @@ async function backUpState(invocation: DestroyInvocation): Promise<void> {
 async function begin(
   invocation: DestroyInvocation,
   context: DestroySteps,
-  { plan, destruction, isContinued }: Survey,
+  { plan, destruction, isContinued, changes }: Survey,
 ): Promise<void> {
   const { pulumi, progress, interruption } = context;
   const { done } = await progress.phase("checking the lock", async () =>
     unlock(pulumi, await invocation.state.backendUrl()),
   );
   for (const line of done) progress.say(line);
-  const deployed = invocation.settings.dns.provider && (await invocation.state.decrypted());
-  await changeSettings(
-    invocation,
-    keptOwnerId(invocation.settings, deployed?.deployment.resources ?? []),
-  );
+  await changeSettings(invocation, changes);
   // The backup of a half-destroyed state would be the newest.
   if (!isContinued && !invocation.options.skipBackup) await backUpState(invocation);
   const state = await pulumi.state();
@@ -346,6 +346,7 @@ export async function run(invocation: DestroyInvocation): Promise<number> {
     pulumi: invocation.pulumi.with({ interrupts: "nobody" }),
     logFile: logFileOf(invocation, "destroy"),
   });
+  stopForProgram(invocation, found.changes);
   nameFindings(invocation);
   if (isContinued) progress.say("An earlier destruction has not ended. This command continues it.");
   progress.say(destructionText(destruction.cluster, plan, settings, warnings, machines));

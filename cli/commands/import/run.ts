@@ -156,15 +156,18 @@ export async function run(invocation: Import): Promise<number> {
   terminal.note(`Read ${sources.read.map(shown).join(", ")}.`);
 
   const { images, failures } = await inspect(options.offline ? [] : services, invocation);
-  const translated = translate(compose, services, {
-    domain,
-    images,
-    optional,
-    secretFiles,
-    site: options.site ?? stack?.site ?? "home",
-    keepsValues: stack !== undefined,
-    takenKeys: stack?.takenKeys ?? [],
-  });
+  const translateWith = (takenKeys: readonly string[]) =>
+    translate(compose, services, {
+      domain,
+      images,
+      optional,
+      secretFiles,
+      site: options.site ?? stack?.site ?? "home",
+      keepsValues: stack !== undefined,
+      takenKeys,
+    });
+  const importedNames = () => translateWith([]).apps.map(({ pod }) => pod.name);
+  const translated = translateWith(stack?.takenKeys(importedNames) ?? []);
   const translation = {
     ...translated,
     notes: [...overridesOf(compose), ...translated.notes, ...failures],

@@ -1,3 +1,5 @@
+import { worded } from "../../../config/problems/wording";
+
 /** Text that is HTML already. Everything else is escaped. */
 export class Markup {
   public constructor(public readonly text: string) {}
@@ -11,7 +13,9 @@ const escaped = (text: string): string =>
 function textOf(content: Content): string {
   if (content instanceof Markup) return content.text;
   if (content === false || content === undefined) return "";
-  return typeof content === "object" ? content.map(textOf).join("") : escaped(String(content));
+  return typeof content === "object"
+    ? content.map(textOf).join("")
+    : escaped(worded(String(content)));
 }
 
 /** A template whose values stay text, also in quoted attributes. */

@@ -1,4 +1,3 @@
-import path from "node:path";
 import { stringify } from "yaml";
 import type { ClientCredentials } from "../../../components/shared/certificates/clientCertificate";
 import {
@@ -11,13 +10,11 @@ import { dnsLabel } from "../../../config/sections/values/formats";
 import type { MachineNode } from "../../../config/model/nodes/topology";
 import { formatValue } from "../../../config/problems/problem";
 import type { AnyShare } from "../../../config/sections/sharedStorage";
-import { readStackFile } from "../../../platform/stackFile/stackFile";
-import { parseStackFile } from "../../../platform/stackFile/stackText";
 import { validate } from "../../../platform/settings/validate";
 import { isRecord, textOrEmpty, valueAt } from "../../../base/values";
 import { features } from "../../../platform/features";
+import { isInCode, settingsPlace } from "../../../config/problems/wording";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
-import { rewriteFile } from "../../base/files/newFile";
 import { once } from "../../base/once";
 import { Interview } from "../../deploy/interview/interview";
 import {
@@ -32,6 +29,8 @@ import type { Invocation } from "../../stack/command";
 import { indentedLines, withNode } from "../../stack/project/stackEdit";
 import { mayBeDeployed } from "../../stack/selectStack";
 import { talosVersionsOf } from "../../stack/state/talosVersions";
+import { readForEdit, writeSettings } from "../../stack/project/writeSettings";
+import { readStack } from "../../stack/readStack";
 import { askShareDisk, type Change, type DiskOptions, newDataDisk } from "./addDisk";
 import { diskLines } from "./disks";
 import type { Target } from "./format";
@@ -45,15 +44,22 @@ type Options = DiskOptions &
 /** An entry as it is written. The file may be invalid: two of three control planes are. */
 type Written = Partial<MachineNode> & { readonly name?: string };
 
-function newEntry(nodes: readonly Written[], cluster: string, options: Options): Written {
+/** @param workerCount how many of the last nodes are TalosNodes, which are members of no quorum */
+function newEntry(
+  nodes: readonly Written[],
+  workerCount: number,
+  cluster: string,
+  options: Options,
+): Written {
   const isControlPlane =
     (options.role ??
       (nodes.some(({ role }) => role === "controlplane") ? "worker" : "controlplane")) ===
     "controlplane";
-  const atHome = nodes.filter(({ site }) => site === "home");
+  const listed = nodes.slice(0, nodes.length - workerCount);
+  const atHome = listed.filter(({ site }) => site === "home");
   const names = Array.from({ length: nodes.length + 1 }, (_, index) => `${cluster}-home-${index}`);
   // Beside two VPS, the first home node is the third member of Vault.
-  const isMember = isControlPlane || (atHome.length === 0 && nodes.length === 2);
+  const isMember = isControlPlane || (atHome.length === 0 && listed.length === 2);
   return {
     name:
       options.name ??
@@ -119,7 +125,11 @@ function withEntry(text: string, index: number, node: Written): Pick<Change, "li
     .replace(/(mac: )([\da-f:]+)$/m, '$1"$2"')
     .trimEnd()
     .split("\n");
-  return { lines: indentedLines(lines, 2), edited: withNode(text, index, node, lines) };
+  // A program gets its edit as code.
+  return {
+    lines: isInCode() ? [] : indentedLines(lines, 2),
+    edited: withNode(text, index, node, lines),
+  };
 }
 
 function refuseOptions(options: Options, isNode: boolean): void {
@@ -178,9 +188,9 @@ async function askDisk(
 }
 
 export async function run(invocation: Invocation<Options>): Promise<number> {
-  const { directory, stack, args, options, terminal, interruption } = invocation;
-  const [file, text] = [`Pulumi.${stack}.yaml`, readStackFile(directory, stack)];
-  const { sections } = parseStackFile(text, features);
+  const { stack, args, options, terminal, interruption } = invocation;
+  const { text, sections, program } = readForEdit(invocation);
+  const file = settingsPlace(stack);
   if (args[0] === undefined) {
     // The image must have the release that a deployed cluster runs.
     if (mayBeDeployed(text)) await invocation.prepare({ tools: ["pulumi"] });
@@ -213,7 +223,12 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
   const [index, shares] = [entryIndex(nodes, address, options), sharesIn(sections)];
   const former =
     nodes[index] ??
-    newEntry(nodes, textOrEmpty(valueAt(sections, "cluster", "name")) || stack, options);
+    newEntry(
+      nodes,
+      program?.workers.length ?? 0,
+      textOrEmpty(valueAt(sections, "cluster", "name")) || stack,
+      options,
+    );
   refuseOptions(options, hardware.isNode);
   const askNode = async (): Promise<Change> => ({
     ...withEntry(text, index, {
@@ -242,29 +257,36 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
     terminal.print("Nothing was changed. To add a disk, run the command again with its option.");
     return exitCodes.success;
   }
-  terminal.print(change.lines.join("\n"));
+  if (change.lines.length > 0) terminal.print(change.lines.join("\n"));
   if (change.edited === undefined)
     throw new FixableError(
       `${file}: has a form that this command cannot edit`,
       `write it in block style${change.prepare ? "" : ", or copy these lines into it"}`,
     );
-  await terminal.requireConsent(change.question, {
-    yes: options.yes,
-    otherwise: "nothing was written",
-  });
+  if (program === undefined || change.prepare) {
+    await terminal.requireConsent(change.question, {
+      yes: options.yes,
+      otherwise: "nothing was written",
+    });
+  }
   const requireUnchanged = (fix = ""): void => {
-    if (readStackFile(directory, stack) !== text)
+    if (readForEdit(invocation).text !== text)
       throw new FixableError(`${file}: changed during this command`, `run it again${fix}`);
   };
   // Meanwhile, the disk can have become a share.
   requireUnchanged();
   const edited = (await change.prepare?.()) ?? change.edited;
   requireUnchanged(", and take the disk from the list");
-  rewriteFile(path.join(directory, file), edited);
+  // The edit describes the disk as it is after the erasure, so nothing of this command is left then.
+  writeSettings(invocation, edited, { next: change.prepare && change.next });
 
-  const { problems } = validate(parseStackFile(edited, features).sections, features, {
-    readState: () => undefined,
-  });
+  const { problems } = validate(
+    readStack(invocation.directory, stack, features).sections,
+    features,
+    {
+      readState: () => undefined,
+    },
+  );
   const open = problems.map(({ path: key, message, fix }) =>
     key === "sites.home"
       ? `  hybrid:${key}: is missing. Fix: set it to ${JSON.stringify(lanOf(address, hardware))}`
@@ -272,7 +294,7 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
   );
   terminal.print(
     [
-      `Wrote ${file}.${change.prepare ? "" : " The machine was not changed."}`,
+      `${program ? "The program has this entry" : `Wrote ${file}`}.${change.prepare ? "" : " The machine was not changed."}`,
       ...(open.length > 0 ? ["Before a deployment:", ...open] : []),
       `Next: ${change.next}`,
     ].join("\n"),

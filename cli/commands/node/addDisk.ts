@@ -8,6 +8,7 @@ import { dnsLabel } from "../../../config/sections/values/formats";
 import { diskSelector } from "../../../config/sections/machine";
 import { formatValue } from "../../../config/problems/problem";
 import type { AnyShare } from "../../../config/sections/sharedStorage";
+import { isInCode } from "../../../config/problems/wording";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Prompts } from "../../base/terminal/dialog";
 import { identityOf, titleOf } from "../../deploy/interview/machine";
@@ -106,6 +107,10 @@ export async function askShareDisk(
     : (options.filesystem?.toLowerCase() ?? (await askFilesystem(target, prompts)));
   if (!uuid) return undefined;
   const found = fileSystemOf(hardware, uuid);
+  const up = `hybrid up --stack ${stack}`;
+  // The program has the edit that an earlier run has printed.
+  const own = target.shares.find((share) => share.node === node.name && share.filesystem === uuid);
+  if (isInCode() && found && own) return { lines: [], question: "", edited: text, next: up };
   const refusal = found ? joinRefusal(target, found) : "no disk has it";
   if (!erased && refusal !== undefined)
     throw new UsageError(
@@ -124,19 +129,24 @@ export async function askShareDisk(
   const kept = "The files stay as they are. Only the top directory gets another owner and mode.";
   return {
     lines: [
-      `  hybrid:${shareKey(share)}: { node: ${node.name}, filesystem: ${erased ? "<its new UUID>" : uuid} }`,
+      // A program gets its edit as code.
+      ...(isInCode()
+        ? []
+        : [
+            `  hybrid:${shareKey(share)}: { node: ${node.name}, filesystem: ${erased ? "<its new UUID>" : uuid} }`,
+          ]),
       erased ? erasureText(erased) : kept,
       ...(share.node && !share.filesystem
         ? [`The present files of this share stay in ${shareDirectory(share)}. Nothing copies them.`]
         : []),
     ],
-    question: `${erased ? "Erase the disk, and write" : "Write"} this share${share.filesystem ? " in place of its missing disk" : ""}?`,
+    question: `${isInCode() ? `Erase the disk for hybrid:${shareKey(share)}` : `${erased ? "Erase the disk, and write" : "Write"} this share`}${share.filesystem ? " in place of its missing disk" : ""}?`,
     edited: edit(uuid),
     ...(erased && { prepare: async () => edit(await formatDisk(invocation, target, erased)) }),
     // Applications must not start on a new disk that the backup can fill.
     next: share.filesystem
       ? `hybrid restore --stack ${stack}`
-      : `hybrid up --stack ${stack}. To give applications its directories: docs/applications/data.md#shared-directories`,
+      : `${up}. To give applications its directories: docs/applications/data.md#shared-directories`,
   };
 }
 

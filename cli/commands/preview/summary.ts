@@ -1,4 +1,5 @@
 import type { Settings } from "../../../config/sections/settings";
+import { worded } from "../../../config/problems/wording";
 import type { Plan } from "../../deploy/guard/plan";
 import { planCost } from "../../deploy/guard/prices";
 import { costChange } from "../../deploy/guard/summary";
@@ -37,7 +38,7 @@ export interface Verdict {
  * Providers and the owner's code warn too, and the engine does not report who has. Our warnings begin with a setting or
  * an application, or have a fix. In any other one, more values are hidden.
  */
-const ownWarning = /^(hybrid:|[Aa]pplication '|App\()|\sFix: |\n +fix: /;
+const ownWarning = /^(hybrid:|settings\.|[Aa]pplication '|App\()|\sFix: |\n +fix: /;
 
 /** GitHub refuses a comment of more than 65,536 characters. */
 const mostCharacters = 60_000;
@@ -46,7 +47,7 @@ const mostCharacters = 60_000;
 const block = (title: string, text: string): string =>
   text === ""
     ? ""
-    : `\n### ${title}\n\n${withoutDecrypted(text)
+    : `\n### ${title}\n\n${worded(withoutDecrypted(text))
         .replaceAll(/(?!\n)[\p{Cc}\p{Cf}]/gu, " ")
         .replaceAll(/^(?=.)/gm, "    ")}\n`;
 
@@ -63,7 +64,7 @@ export const unfinishedSummary = (stack: string): string =>
 /** An error can quote any value, also one of the owner's code. */
 function errorText(errors: readonly string[]): string {
   const paths = new Set(
-    errors.flatMap((text) => text.match(/(?<=^\s*)hybrid:[\w.[\]-]+(?=: )/gm) ?? []),
+    errors.flatMap((text) => text.match(/(?<=^\s*)(?:hybrid:|settings\.)[\w.[\]-]+(?=: )/gm) ?? []),
   );
   return [...paths, "The log of the preview has the messages."].join("\n");
 }

@@ -2,6 +2,7 @@ import { FixableError } from "../../../base/fixableError";
 import { messageOf } from "../../../base/messageOf";
 import { nearest } from "../../../base/nearest";
 import { replaceVariable } from "../../../config/run/replaceRun";
+import { settingsPlace } from "../../../config/problems/wording";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { machineIdentity, pulumiOptions } from "../../deploy/nodes/machine";
 import { otherChanges } from "../../deploy/nodes/otherChanges";
@@ -162,7 +163,7 @@ export async function replaceNode(
   context.progress.say(`${node.name} is replaced and ready.`);
   if (node.site === "vps" && node.orderedOn !== undefined) {
     context.progress.say(
-      `Remove its 'orderedOn' from Pulumi.${context.stack}.yaml: the new server has today's price, but the offline preview would use that date.`,
+      `Remove its 'orderedOn' from ${settingsPlace(context.stack)}: the new server has today's price, but the offline preview would use that date.`,
     );
   }
   if (options.deleteData) {

@@ -5,6 +5,7 @@ import {
 } from "../../../components/talosNode/machineConfig/installer";
 import { deployedVersions, versionKeys } from "../../../config/deployed/state/versions";
 import { schematicIdOf, shortSchematic } from "../../../config/model/nodes/schematicId";
+import { settingsPlace } from "../../../config/problems/wording";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { configurationUrn } from "../../deploy/nodes/health";
 import { Journal } from "../../deploy/nodes/upgradeJournal";
@@ -32,7 +33,7 @@ export async function versionRefusals(
     if (old === undefined || version === undefined || old === version) return [];
     return (
       `hybrid:cluster.${key}: the cluster runs ${old}, got ${version}. ` +
-      `Fix: set ${old} in Pulumi.${stack}.yaml, and upgrade after the replacement`
+      `Fix: set ${old} in ${settingsPlace(stack)}, and upgrade after the replacement`
     );
   });
 }
@@ -53,6 +54,6 @@ export function schematicRefusals(context: NodeContext, node: DeployedNode): rea
   if (old === undefined) return [];
   return [
     `hybrid:sites.${node.site}.extensions: the other nodes have the schematic ${shortSchematic(old)}, got ${shortSchematic(wanted)}. ` +
-      `Fix: undo that edit of Pulumi.${stack}.yaml, and upgrade after the replacement`,
+      `Fix: undo that edit of ${settingsPlace(stack)}, and upgrade after the replacement`,
   ];
 }

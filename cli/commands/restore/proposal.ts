@@ -8,6 +8,7 @@ import type { Change } from "../../../config/problems/fix";
 import { locationOf } from "../../../config/model/nodes/labels";
 import { hostOf, isOwnMachine } from "../../../config/model/nodes/topology";
 import type { NodeSettings, Settings } from "../../../config/sections/settings";
+import { settingsPlace } from "../../../config/problems/wording";
 import type { RestoreJournal } from "../../backups/loss/journal";
 import { table, titledTable } from "../../base/terminal/table";
 import { billOf } from "../../deploy/cost/monthlyCost";
@@ -87,11 +88,16 @@ export function proposalText(
     recoveryText(journal.recovery).trim(),
     ...outlook.paragraphs,
     ...titledTable(
-      `The restore also deploys Pulumi.${stack}.yaml, whose applications differ from the deployed ones`,
+      `The restore also deploys ${settingsPlace(stack)}, whose applications differ from the deployed ones`,
       pending.map((line) => [line]),
     ),
     ...(lines.length > 0
-      ? [[`Changes of Pulumi.${stack}.yaml`, ...lines.map(indented)].join("\n")]
+      ? [
+          [
+            `Changes of ${edits.changes.length > 0 ? settingsPlace(stack) : `Pulumi.${stack}.yaml`}`,
+            ...lines.map(indented),
+          ].join("\n"),
+        ]
       : []),
     [
       ...notes,

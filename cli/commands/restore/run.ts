@@ -3,6 +3,7 @@ import { formatProblem } from "../../../config/problems/configError";
 import { messageOf } from "../../../base/messageOf";
 import { stackNames } from "../../../base/pulumi/stackNames";
 import { enforcesInReserved } from "../../../platform/plans/deployedAdmission";
+import { isInCode, stackCreation } from "../../../config/problems/wording";
 import { readJournal, type RestoreJournal, writeJournal } from "../../backups/loss/journal";
 import { RestoreRecord, steps } from "../../backups/loss/record";
 import { requireCurrentImports } from "../../backups/state/requiredEdits";
@@ -14,6 +15,7 @@ import { writeCredentials } from "../../stack/cluster/credentials";
 import { extended } from "../../stack/context";
 import { labStack } from "../../stack/selectStack";
 import { wantedOf } from "../../stack/wantedSettings";
+import { stopForProgram } from "../../stack/project/writeSettings";
 import {
   invocationAt,
   nodesOf,
@@ -138,7 +140,7 @@ export async function run(typed: RestoreInvocation): Promise<number> {
   if (into !== undefined && !stackNames(directory).includes(into)) {
     throw new UsageError(
       `--into: Pulumi.${into}.yaml does not exist`,
-      `'hybrid init --stack ${into}', then copy your applications and features into it`,
+      `'${stackCreation(into)}', then ${isInCode() ? "give the program the settings of that stack" : "copy your applications and features into it"}`,
     );
   }
 
@@ -176,6 +178,7 @@ export async function run(typed: RestoreInvocation): Promise<number> {
     return reportNoLoss(opened, found);
   }
   const planned = await openStack(target);
+  stopForProgram(planned, found.edits.changes);
   refuseRestore(unfitClaims(planned.settings, found.journal.recovery.volumes));
   let proposed = await askAboutExport(planned, found.journal);
   refuseIdleExport(planned, proposed);

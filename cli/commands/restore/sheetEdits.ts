@@ -1,10 +1,12 @@
 import { backupSchema } from "../../../config/sections/backup";
 import { valueAt } from "../../../base/values";
+import { settingsPlace } from "../../../config/problems/wording";
 import type { SheetAccess } from "../../backups/sheet/access";
-import { recordSheet } from "../../backups/sheet/record";
+import { forgetSheet, recordSheet } from "../../backups/sheet/record";
 import { UsageError } from "../../base/command/exitCodes";
 import { indented } from "../../deploy/up/context";
 import { readStack } from "../../stack/readStack";
+import { stopForProgram } from "../../stack/project/writeSettings";
 import { openStack, type RestoreInvocation } from "./context";
 import { applyEdits, editLines } from "./stackEdits";
 
@@ -22,7 +24,7 @@ export async function adoptAccess(
       "copy the backups to a place that hybrid:backup accepts, and name it on the sheet",
     );
   }
-  const { sections } = readStack(directory, stack);
+  const { sections, program } = readStack(directory, stack);
   const removed = ["caFile", ...("ca" in settings && settings["ca"] === undefined ? ["ca"] : [])];
   const changes = [
     ...removed
@@ -34,8 +36,12 @@ export async function adoptAccess(
   ];
   const lines = editLines({ changes, secrets }).map(indented).join("\n");
   terminal.print(
-    `\nThe sheet reaches the backups in another way than Pulumi.${stack}.yaml:\n${lines}\nThe restore reads the backups in this way, and the cluster then writes its own there.`,
+    `\nThe sheet reaches the backups in another way than ${settingsPlace(stack)}:\n${lines}\nThe restore reads the backups in this way, and the cluster then writes its own there.`,
   );
+  // After the owner's edit, the sheet would count as stale, and the next run would not take its keys.
+  if (program !== undefined && changes.length > 0 && Object.keys(secrets).length > 0)
+    forgetSheet(invocation);
+  stopForProgram(invocation, changes);
   const run = await openStack(invocation);
   await terminal.requireConsent(`Write these values to Pulumi.${stack}.yaml?`, run.consent);
   await applyEdits(run, { changes, secrets });

@@ -1,8 +1,8 @@
 import type { Change } from "../../../config/problems/fix";
 import { fullKey } from "../../../config/file/configKeys";
 import { extended } from "../../stack/context";
-import { changeSettings } from "../../stack/project/editWithPulumi";
 import { StackSecrets } from "../../stack/project/stackSecrets";
+import { changeSettings } from "../../stack/project/writeSettings";
 import type { RestoreRun } from "./context";
 
 /** What a restore writes to the stack file, after its question. */

@@ -24,7 +24,7 @@ function specOf(word: string): SecretSpec | undefined {
   );
   const fix =
     meant === undefined ? "use a key of 'hybrid secret list'" : `hybrid secret set ${meant}`;
-  throw new UsageError("key: expected a secret of the stack file, or apps:<key>", fix);
+  throw new UsageError("key: expected a secret of the stack, or apps:<key>", fix);
 }
 
 /** The controller of Sealed Secrets crashes at its start with any other value. */

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { messageOf } from "../../../base/messageOf";
 import { recoveryVariable } from "../../../config/run/recoveryRun";
 import { readLossy } from "../../../base/text";
+import { settingsPlace } from "../../../config/problems/wording";
 import { readIdentities } from "../../backups/state/encryption";
 import { restoreAccess, restoreState } from "../../backups/state/restore";
 import { packageNotes } from "../../backups/state/restoreProject";
@@ -64,7 +65,7 @@ export async function run(invocation: StateRestore): Promise<number> {
       ...Object.keys(ofSheet.secrets),
     ];
     invocation.terminal.warn(
-      `Pulumi.${stack}.yaml: differs from the sheet, which has reached the backups, in ${keys.join(", ")}. Fix: 'hybrid restore --stack ${stack}' offers the edit`,
+      `${settingsPlace(stack)}: differs from the sheet, which has reached the backups, in ${keys.join(", ")}. Fix: 'hybrid restore --stack ${stack}' offers the edit`,
     );
   }
   const [note] = packageNotes(directory, written);

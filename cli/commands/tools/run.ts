@@ -1,6 +1,5 @@
 import { messageOf } from "../../../base/messageOf";
 import { minorOf, oldestOf } from "../../../base/versions";
-import { readStackFile } from "../../../platform/stackFile/stackFile";
 import { exitCodes } from "../../base/command/exitCodes";
 import { engineTools, pathCommand } from "../../base/tools/ensureTools";
 import { UnavailableToolError } from "../../base/tools/installation";
@@ -9,6 +8,7 @@ import type { ToolName } from "../../base/tools/recipes";
 import type { Invocation } from "../../stack/command";
 import { defaultStack, stacksWithCluster } from "../../stack/selectStack";
 import { talosVersionsOf } from "../../stack/state/talosVersions";
+import { readStoredFile } from "../../stack/readStack";
 
 /** Only steps of the manual need these beforehand, so a pipeline goes on without them. */
 const forRunbooks: readonly ToolName[] = ["hcloud", "hcloud-upload-image", "bao"];
@@ -22,7 +22,7 @@ interface Options {
 function stackOf({ directory, options }: Invocation<Options>): string {
   if (options.stack === undefined) return defaultStack(directory, stacksWithCluster(directory));
   // Reports a misspelt name.
-  readStackFile(directory, options.stack);
+  readStoredFile(directory, options.stack);
   return options.stack;
 }
 

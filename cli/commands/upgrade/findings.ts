@@ -10,6 +10,7 @@ import { withTemporaryFolder } from "../../../base/temporaryFolder";
 import { type ClusterVersions, deployedVersions } from "../../../config/deployed/state/versions";
 import { clusterMtu } from "../../../config/model/network/mtuChain";
 import type { NodeSettings, Settings } from "../../../config/sections/settings";
+import { settingsPlace } from "../../../config/problems/wording";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { configurationUrn } from "../../deploy/nodes/health";
 import { pulumiOf } from "../../deploy/nodes/programs";
@@ -98,7 +99,7 @@ export async function machineEditRefusals(
   if (edited.length === 0) return [];
   return [
     `the machine config of ${edited.map(({ name }) => name).join(", ")} has a change besides the versions, which an upgrade does not deploy while a finding stands. ` +
-      `Fix: undo that edit of Pulumi.${stack}.yaml until '${command}' has ended, or fix or allow the findings`,
+      `Fix: undo that edit of ${settingsPlace(stack)} until '${command}' has ended, or fix or allow the findings`,
   ];
 }
 

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { withFilesBeside } from "../../../config/file/filesBeside";
+import { settingsPlace } from "../../../config/problems/wording";
 import { readStack } from "../../stack/readStack";
 
 /**
@@ -13,7 +14,7 @@ export function guardStackFile(root: string, stack: string): () => void {
   return () => {
     if (isDeepStrictEqual(read(), planned)) return;
     throw new Error(
-      `Pulumi.${stack}.yaml has changed since the plan, or a file that it names has. This needs a new preview.`,
+      `${settingsPlace(stack)} has changed since the plan, or a file that it names has. This needs a new preview.`,
     );
   };
 }

@@ -40,7 +40,7 @@ export async function run(context: Invocation<Options>): Promise<number> {
     talosconfig: filesFor(context, "talosconfig"),
   });
   const exitCode = exitCodeOfResults(results);
-  if (options.json) terminal.json({ stack, exitCode, findings: results });
+  if (options.json) terminal.report({ stack, exitCode, findings: results });
   else terminal.print(`\n${reportText(results)}`);
   return exitCode;
 }

@@ -4,6 +4,7 @@ import { allNodes } from "../../../config/model/nodes/allNodes";
 import { contains } from "../../../base/cidr";
 import { hasSite } from "../../../config/model/nodes/topology";
 import type { Settings } from "../../../config/sections/settings";
+import { settingsPlace } from "../../../config/problems/wording";
 import { lookupVariable, publicAddress } from "./publicAddress";
 
 export const talosPort = 50000;
@@ -35,7 +36,7 @@ export const refusalText = (address: string, adminCidrs: readonly string[]): str
 
 export const refusalFix = (stack: string, address: string): string =>
   `Fix: run 'hybrid up --stack ${stack}' on a terminal, which offers to replace the old address. ` +
-  `Or first add ${address}/32 to that list in Pulumi.${stack}.yaml`;
+  `Or first add ${address}/32 to that list in ${settingsPlace(stack)}`;
 
 /** The message for failed connections that the firewall explains. */
 export async function explainFailures(

@@ -1,14 +1,13 @@
-import path from "node:path";
 import { takeFailedConnections } from "../../../components/shared/kubernetes/failedConnections";
 import { contains } from "../../../base/cidr";
 import { FixableError } from "../../../base/fixableError";
 import { type Json, textAt } from "../../../base/json";
 import type { ExportedState } from "../../../base/pulumi/state";
 import { resourceType } from "../../../base/pulumi/resourceTypes";
-import { readStackFile } from "../../../platform/stackFile/stackFile";
-import { rewriteFile } from "../../base/files/newFile";
+import { settingsPlace } from "../../../config/problems/wording";
 import { NotYet } from "../../base/wait";
 import { connectionError } from "../../health/doctor/reachability";
+import { readForEdit, writeSettings } from "../../stack/project/writeSettings";
 import type { UpContext } from "../up/context";
 import { addressTowards, isAdmitted, refusalFix, refusalText, talosPort } from "./diagnosis";
 import { admits, changeAdminRules, readFirewall, withAdminChange } from "./firewall";
@@ -36,20 +35,15 @@ export async function silentServers({ deployment }: ExportedState): Promise<read
   return (await isAnyReachable(servers)) ? [] : servers;
 }
 
-function editStackFile(
-  { directory, stack }: UpContext,
-  cidr: string,
-  { replaced }: AddressChoice,
-): void {
-  const name = `Pulumi.${stack}.yaml`;
-  const text = withAdminCidr(readStackFile(directory, stack), cidr, replaced);
+function editStackFile(context: UpContext, cidr: string, { replaced }: AddressChoice): void {
+  const text = withAdminCidr(readForEdit(context).text, cidr, replaced);
   if (text === undefined) {
     throw new FixableError(
       "hybrid:network.adminCidrs: expected a plain list without anchors. Nothing was changed",
-      `add ${cidr} to it in ${name}, and run the command again`,
+      `add ${cidr} to it in ${settingsPlace(context.stack)}, and run the command again`,
     );
   }
-  rewriteFile(path.join(directory, name), text);
+  writeSettings(context, text);
 }
 
 /** @returns undefined if the owner does not agree, and the cluster can be deployed without its servers */
@@ -127,6 +121,6 @@ export async function recoverAccess(
       });
   });
   takeFailedConnections();
-  progress.say(`Pulumi.${stack}.yaml and the firewall admit ${cidr}`);
+  progress.say(`${settingsPlace(stack)} and the firewall admit ${cidr}`);
   return true;
 }

@@ -1,7 +1,7 @@
 import { hasVendor } from "../../../config/model/nodes/topology";
+import { settingsPlace } from "../../../config/problems/wording";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";
-import { changeSettings } from "../../stack/project/editWithPulumi";
 import { StackSecrets } from "../../stack/project/stackSecrets";
 import {
   certificateFault,
@@ -13,6 +13,7 @@ import {
   servedCertificate,
   trustChanges,
 } from "../../stack/vendors/proxmoxCertificate";
+import { changeSettings } from "../../stack/project/writeSettings";
 
 export type TrustInvocation = Invocation<{
   readonly proxmoxFingerprint?: string | undefined;
@@ -84,7 +85,7 @@ export async function renewProxmoxTrust(
   const ca = served.isTrusted ? undefined : await rootOf(served, account);
   await changeSettings(invocation, trustChanges(proxmox, { insecure: false, ca }));
   terminal.print(
-    `Pulumi.${stack}.yaml now verifies Proxmox VE. The CSI driver does so after the next deployment.`,
+    `${settingsPlace(stack)} now verifies Proxmox VE. The CSI driver does so after the next deployment.`,
   );
   return true;
 }

@@ -172,7 +172,7 @@ async function refuseUnlistedNode(context: NodeContext, difference: Difference):
   if (node === undefined || !(await runsTalos(context, node))) return;
   throw new FixableError(
     `${claim}: ${node.name} runs, but its vendor does not list it, so its disks are unknown`,
-    `give the vendor's token in the stack file access to that machine, and run '${context.command}' again`,
+    `give the stack's token of the vendor access to that machine, and run '${context.command}' again`,
   );
 }
 

@@ -1,3 +1,4 @@
+import { settingsPlace } from "../../../config/problems/wording";
 import { partsOfUrn } from "../../stack/state/resources";
 import type { NodeContext } from "./context";
 
@@ -31,7 +32,7 @@ export function otherChanges(
     urns.length === 0
       ? []
       : [
-          `Pulumi.${stack}.yaml ${verb} ${urns.map(describeResource).sort().join(", ")}, which a deployment of one node cannot apply. ` +
+          `${settingsPlace(stack)} ${verb} ${urns.map(describeResource).sort().join(", ")}, which a deployment of one node cannot apply. ` +
             `Fix: undo that edit until '${command}' has ended, or first apply it alone: ` +
             `hybrid up --stack ${stack}`,
         ];

@@ -8,6 +8,7 @@ import type {
 } from "../../../config/run/protectionRequest";
 import { goesOnAfterFindings } from "../../../config/run/repairRun";
 import { waiverText } from "../../../config/run/skippedSteps";
+import { wordCommandForCode } from "../../../config/problems/wording";
 import type { Machine } from "../../base/machine";
 import { findingText } from "../../health/checks/check";
 import { runChecks } from "../../health/checks/runChecks";
@@ -28,6 +29,7 @@ import { contextOf } from "./context";
 async function protectFolder(context: UpContext, request: FolderRequest): Promise<void> {
   const { step, seed, isInCode } = request;
   const { progress, interruption } = context;
+  wordCommandForCode(isInCode);
   const ownMarker = (): Promise<string | undefined> => Promise.resolve(seed && markerOf(seed));
   // Without rclone, the bucket counts as unreadable.
   await context.prepare({ tools: ["rclone"] }).catch((error: unknown) => {
@@ -37,7 +39,7 @@ async function protectFolder(context: UpContext, request: FolderRequest): Promis
   if (step === "mark") return markFolder(context, ownMarker);
   const state = await context.state.overview();
   const earlier = await earlierData(context, state);
-  // Such a cluster has no `hybrid restore`.
+  // An inline program, or one with several clusters, has no `hybrid restore`.
   const rebuild = `To deploy a cluster into which you restore these backups by a runbook, ${waiverText(["bucket"])}`;
   refuseEarlierBackups(context, state, earlier, isInCode ? [rebuild] : []);
   const check = { ...bucket, run: () => folderFindings(context, ownMarker) };

@@ -3,10 +3,10 @@ import { stringify } from "yaml";
 import { stackSchemaOf } from "../../../platform/settings/schema";
 import { isList, isObject, type Json, type JsonObject, textAt } from "../../../base/json";
 import type { DecryptedConfig } from "../../../base/pulumi/cli";
-import { readStackFile } from "../../../platform/stackFile/stackFile";
 import { parseSection } from "../../../config/file/configKeys";
 import { features } from "../../../platform/features";
 import type { StackContext } from "../../stack/context";
+import { readStack } from "../../stack/readStack";
 import type { KeyEdit, PreviewEvents } from "./events";
 
 /* The backend keeps the configuration of each deployment, with its secrets encrypted. The plan compares with that. */
@@ -195,16 +195,20 @@ export async function withEditedKeys(
   events: PreviewEvents,
 ): Promise<PreviewEvents> {
   if (events.changes.length === 0 || events.unchangedCount === 0) return events;
-  const [history = [], config = {}] = await Promise.all([
-    pulumi.history(),
-    pulumi.decryptedConfig(readStackFile(directory, stack.replace(/.*\//, ""))),
-  ]).catch(() => []);
+  const readConfig = async () => {
+    const { text, program } = readStack(directory, stack.replace(/.*\//, ""));
+    return program === undefined ? pulumi.decryptedConfig(text) : undefined;
+  };
+  const [history = [], config] = await Promise.all([pulumi.history(), readConfig()]).catch(
+    () => [],
+  );
   const updates = history.filter(({ kind }) => kind === "update");
   const lastComplete = updates.findIndex(({ result, environment }) => {
     const hadTargets = targetFlags.some((flag) => environment?.[`pulumi.flag.${flag}`]);
     return result === "succeeded" && !hadTargets;
   });
-  if (lastComplete < 0) return { ...events, edits: "unknown" };
+  // The configuration of a program does not have its settings.
+  if (lastComplete < 0 || config === undefined) return { ...events, edits: "unknown" };
   const edits = updates
     .slice(0, lastComplete + 1)
     .flatMap((update) => editsBetween(update.config, config));

@@ -12,6 +12,7 @@ import { resourceType } from "../../../base/pulumi/resourceTypes";
 import type { Settings } from "../../../config/sections/settings";
 import { sharedStorageClass } from "../../../config/sections/sharedStorage";
 import { toStrings } from "../../../base/values";
+import { isInCode } from "../../../config/problems/wording";
 import { table } from "../../base/terminal/table";
 import {
   type KeyEdit,
@@ -211,7 +212,9 @@ export function editLines(all: PreviewEvents, settings?: Settings): readonly str
     ...resourceLines(all.changes.filter(isOwners)),
     ...(all.edits === "unknown"
       ? [
-          "  The edited keys are unknown: 'pulumi stack history' fails, or has no complete deployment.",
+          isInCode()
+            ? "  The edited settings are not listed: the history of a stack does not have those of a program."
+            : "  The edited keys are unknown: 'pulumi stack history' fails, or has no complete deployment.",
         ]
       : []),
   ];

@@ -14,6 +14,7 @@ import {
   generateSecrets,
   validationErrors,
 } from "../../../simulation/talos/talosctl";
+import { settingsPlace } from "../../../config/problems/wording";
 import { nodeConfiguration } from "./nodeConfiguration";
 
 /** The keys of later releases include an RSA key, which takes a second to generate. Talos accepts both. */
@@ -84,10 +85,10 @@ export async function validateMachineConfigs(
     const subject = paths.join(", ") || "hybrid:nodes";
     return [
       `  ${subject}: expected a valid machine config for ${group.map(({ name }) => name).join(", ")}, got: ${reason}`,
-      `    fix: in Pulumi.${stack}.yaml, correct or remove the value that Talos names`,
+      `    fix: in ${settingsPlace(stack)}, correct or remove the value that Talos names`,
     ];
   });
   throw new StackFileError(
-    [`Talos rejects settings of Pulumi.${stack}.yaml:`, ...lines].join("\n"),
+    [`Talos rejects settings of ${settingsPlace(stack)}:`, ...lines].join("\n"),
   );
 }

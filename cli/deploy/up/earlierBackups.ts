@@ -1,7 +1,7 @@
-import { changeCommand } from "../../../config/problems/fix";
 import { waiverText } from "../../../config/run/skippedSteps";
 import type { ExportedState } from "../../../base/pulumi/state";
 import { isMachineResource } from "../../../base/pulumi/resourceTypes";
+import { printedChange } from "../../../config/problems/printedFix";
 import { ageRows, type StoredData, storedData, unreadableBuckets } from "../../backups/data/stored";
 import { table } from "../../base/terminal/table";
 import { bootstrapOf } from "../../stack/state/resources";
@@ -46,7 +46,7 @@ export function refuseEarlierBackups(
   const stamp = now.toISOString().replaceAll(/\D/g, "").slice(0, 12);
   const changes = found.map(({ setting, prefix }) => {
     const value = `${prefix.replace(/-\d{12}$/, "").slice(0, 50)}-${stamp}`;
-    return `  ${changeCommand({ path: `${setting}.prefix`, value }, stack)}`;
+    return `  ${printedChange({ path: `${setting}.prefix`, value }, stack)}`;
   });
   throw new Error(
     [

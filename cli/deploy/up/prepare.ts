@@ -10,6 +10,7 @@ import { features } from "../../../platform/features";
 import { messageOf } from "../../../base/messageOf";
 import type { ExportedState } from "../../../base/pulumi/state";
 import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { stackCreation } from "../../../config/problems/wording";
 import { refuseDuringRestore } from "../../backups/loss/unfinished";
 import { UnavailableError } from "../../base/unavailableError";
 import type { CheckResult } from "../../health/checks/runChecks";
@@ -53,7 +54,7 @@ function firstOverview({ state, stack }: UpContext): Promise<ExportedState> {
     if (!/no stack named|PULUMI_ACCESS_TOKEN/.test(messageOf(error))) throw error;
     throw new UnavailableError(
       (error as UnavailableError).problem,
-      `for a running cluster, 'pulumi login <URL of its state backend>'. For a new one: hybrid init --stack ${stack}`,
+      `for a running cluster, 'pulumi login <URL of its state backend>'. For a new one: ${stackCreation(stack)}`,
     );
   });
 }

@@ -5,6 +5,7 @@ import { type Json, objectAt, templateText } from "../../../base/json";
 import { gatewayNames } from "../../../config/model/cluster/hostnames";
 import { entryOf } from "../../../platform/apps/model/readyMadeSettings";
 import { type Monitoring, receiversOf } from "../../../platform/features/monitoring/schema";
+import { settingsPlace } from "../../../config/problems/wording";
 import type { Status } from "../../health/status/clusterStatus";
 import { hasCertificates } from "../../health/status/hostnames";
 import { statusScreen } from "../../health/status/screen";
@@ -75,7 +76,7 @@ function dnsTasks({
     ...withLines("Create these names in your router:", homeLines(settings, [], isOpen)),
     ...(isStaging
       ? [
-          `Browsers do not trust staging certificates. Set hybrid:certificates.environment to production in Pulumi.${stack}.yaml, and run 'hybrid up' again.`,
+          `Browsers do not trust staging certificates. Set hybrid:certificates.environment to production in ${settingsPlace(stack)}, and run 'hybrid up' again.`,
         ]
       : []),
   ];

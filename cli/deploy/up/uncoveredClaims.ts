@@ -18,6 +18,7 @@ import {
   missingRooms,
   type NamespaceRoom,
 } from "../../../config/model/storage/allowances";
+import { isInCode, settingsPlace } from "../../../config/problems/wording";
 import { allowanceQuotas, hetznerClasses, roomOfClaim } from "../../stack/cluster/hetznerClaims";
 import { isDeleted, nameOf, qualifiedName, requestedSize } from "../../stack/cluster/objects";
 import { isDisposableClass } from "../../stack/cluster/storageClasses";
@@ -52,8 +53,8 @@ const claimList = (claims: readonly PersistentVolumeClaim[]): readonly string[] 
 const fixText = ({ stack }: Context, missing: readonly NamespaceRoom[]): string =>
   [
     `delete unused ones (${manual}),`,
-    `or set this in Pulumi.${stack}.yaml:`,
-    ...allowanceLines(missing).map(indented),
+    `or set this in ${settingsPlace(stack)}:`,
+    ...allowanceLines(missing, isInCode() ? "code" : "stack file").map(indented),
   ].join("\n");
 
 /** After a deployment: a task with the lines that cover the existing claims. Empty if all have their allowance. */

@@ -1,4 +1,5 @@
 import { table } from "../../base/terminal/table";
+import { reportJson } from "../../base/terminal/printable";
 import { type CheckResult, exitCode } from "./runChecks";
 
 const labels = { ok: "ok", warning: "warning", problem: "PROBLEM", unknown: "unknown" } as const;
@@ -37,4 +38,4 @@ export const formatText = (
 
 /** The report for `--json`. */
 export const formatJson = (stack: string, results: readonly CheckResult[]): string =>
-  `${JSON.stringify({ stack, exitCode: exitCode(results), findings: results.map(({ node: _node, isUnset: _isUnset, ...shown }) => shown) }, undefined, 2)}\n`;
+  `${reportJson({ stack, exitCode: exitCode(results), findings: results.map(({ node: _node, isUnset: _isUnset, ...shown }) => shown) })}\n`;

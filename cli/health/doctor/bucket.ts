@@ -1,4 +1,7 @@
 import { stackNames } from "../../../base/pulumi/stackNames";
+import { placeholder } from "../../../config/problems/fix";
+import { printedChange } from "../../../config/problems/printedFix";
+import { isInCode } from "../../../config/problems/wording";
 import { backupFoldersOf, type WrittenFolder } from "../../stack/bucket/folders";
 import {
   clusterFolder,
@@ -11,7 +14,7 @@ import { labStack } from "../../stack/selectStack";
 import { type Check, type CheckContext, type Finding, ok, problem } from "../checks/check";
 
 const otherPrefix = (setting: string, stack: string): string =>
-  `pulumi config set --stack ${stack} --path hybrid:${setting}.prefix <another name>`;
+  printedChange({ path: `${setting}.prefix`, ...placeholder("another name") }, stack);
 
 /** A file that cannot be read has no backups that matter here. */
 function foldersOf(directory: string, stack: string): readonly WrittenFolder[] {
@@ -32,7 +35,7 @@ export function sharedFolders({ directory, stack }: CheckContext): readonly Find
   return own.flatMap(({ setting, host, folder }) => {
     const sharing = others.find((written) => written.host === host && written.folder === folder);
     if (sharing === undefined) return [];
-    const seen = `Pulumi.${sharing.name}.yaml names the same folder, ${folder}, so a restore can take the data of the other cluster`;
+    const seen = `${isInCode() ? `the stack ${sharing.name}` : `Pulumi.${sharing.name}.yaml`} names the same folder, ${folder}, so a restore can take the data of the other cluster`;
     const fix = `change the prefix in the stack that has no backups there, because a restore looks only at the new one. For this stack: ${otherPrefix(setting, stack)}`;
     return problem(setting, seen, fix);
   });

@@ -1,10 +1,10 @@
-import { changeCommand } from "../../../config/problems/fix";
 import { isOlder, minorOf } from "../../../base/versions";
 import {
   endOfKubernetesSupport,
   newestTalos,
   talosReleaseOf,
 } from "../../../catalog/talosVersions";
+import { printedChange } from "../../../config/problems/printedFix";
 import { runningVersionsOf } from "../../stack/state/clusterVersions";
 import { type Check, type Finding, ok, warning } from "../checks/check";
 
@@ -14,7 +14,7 @@ const ended = (running: string, day: string): string =>
 function talosFinding(running: string, stack: string): Finding {
   const { release = newestTalos, endOfSupport } = talosReleaseOf(running) ?? {};
   const fix = (value: string): string =>
-    `${changeCommand({ path: "cluster.talosVersion", value }, stack)}, then upgrade (docs/operate/operations.md#upgrade-talos-and-kubernetes)`;
+    `${printedChange({ path: "cluster.talosVersion", value }, stack)}, then upgrade (docs/operate/operations.md#upgrade-talos-and-kubernetes)`;
   if (endOfSupport !== undefined)
     return warning("Talos", ended(running, endOfSupport), fix(newestTalos));
   const seen = `${running}, the newest known patch release is ${release}`;

@@ -34,7 +34,7 @@ export async function printStatus(
     ? new Progress({ screen }).phase("reading the cluster", read)
     : read());
   const exitCode = exitCodeOfReport(report);
-  if (json) terminal.json({ stack: wanted.stack, exitCode, ...report });
+  if (json) terminal.report({ stack: wanted.stack, exitCode, ...report });
   else terminal.show(statusScreen(report));
   return exitCode;
 }

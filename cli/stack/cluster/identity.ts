@@ -12,10 +12,9 @@ import {
 } from "../../../config/names/clusterMark";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../base/json";
 import type { ConfigMap } from "../../../base/kubernetes/kinds/builtIn";
-import { readStackFile } from "../../../platform/stackFile/stackFile";
 import { UsageError } from "../../base/command/exitCodes";
 import type { StackContext } from "../context";
-import { readStack } from "../readStack";
+import { readStack, readStoredFile } from "../readStack";
 import { labStack, stacksWithCluster } from "../selectStack";
 import type { Identity, Route } from "./apiServers";
 import { credentialsFile, filesFor } from "./credentialFiles";
@@ -127,7 +126,7 @@ async function compareMark(suspect: Suspect): Promise<Error | undefined> {
   if (stack !== suspect.stack) throw refusal(suspect, `that of the stack ${stack}`);
   // The lab runs on a copy of a stack file.
   if (stack === labStack) return undefined;
-  const own = originOf(readStackFile(suspect.directory, stack));
+  const own = originOf(readStoredFile(suspect.directory, stack).text);
   if (origin === "" || own === "" || origin === own) return undefined;
   throw refusal(
     suspect,

@@ -168,7 +168,7 @@ export function withListEntry(
   text: string,
   section: string,
   list: string,
-  entry: Readonly<Record<string, string>>,
+  entry: Readonly<Record<string, string | undefined>>,
 ): string | undefined {
   const file = parseStackFile(text.replaceAll("\r\n", "\n"), features);
   const fields = Object.entries(entry).map(([key, value]) => `${key}: ${JSON.stringify(value)}`);

@@ -4,6 +4,7 @@ import { runPulumi } from "../../../base/pulumi/process";
 import { isEncrypted } from "../../../config/names/coreSecrets";
 import type { ParsedStackFile } from "../../../platform/stackFile/parsedStackFile";
 import { features } from "../../../platform/features";
+import { isInCode, stackCreation } from "../../../config/problems/wording";
 import type { StackContext } from "../context";
 import { readStack } from "../readStack";
 import { editWithPulumi } from "./editWithPulumi";
@@ -46,17 +47,18 @@ export class StackSecrets {
   }
 
   #explain(stderr: string): string {
+    const { stack } = this.context;
     const isLoggedOut = stderr.includes("PULUMI_ACCESS_TOKEN");
     if (!isLoggedOut && !stderr.includes("no stack named"))
       return stderr.trim().replace(/^error: /, "");
     const cause = isLoggedOut
       ? "Pulumi is not logged in to a state backend"
-      : `the state backend has no stack ${this.context.stack}`;
+      : `the state backend has no stack ${stack}`;
     const isCreated =
       this.file.yaml.nodeAt(["encryptionsalt"]) ?? this.file.yaml.nodeAt(["secretsprovider"]);
     const creation = isLoggedOut
-      ? "skip this step in a trial: the preview and the lab need no secrets. For a real cluster, run 'hybrid init'"
-      : `hybrid init --stack ${this.context.stack}`;
+      ? `skip this step in a trial: the preview and the lab need no secrets. For a real cluster, run ${isInCode() ? `'pulumi login', then '${stackCreation(stack)}'` : "'hybrid init'"}`
+      : stackCreation(stack);
     const fix = isCreated
       ? "log in to its backend with 'pulumi login'. If the state is lost: docs/runbooks/disaster.md#the-state-is-lost-or-corrupted"
       : creation;

@@ -12,6 +12,7 @@ import {
 import { minorDistance, tagOf } from "../../../base/versions";
 import { versionObstacle } from "../../../catalog/talosVersions";
 import { keyName } from "../../../config/problems/wording";
+import { isInline } from "../../../base/pulumi/run";
 
 /** Where a machine config has the images of each part of Kubernetes. */
 export const imageFields = {
@@ -73,10 +74,13 @@ export function versionChange(
     if (key === "cluster.kubernetesVersion" && minorDistance(old, wanted) === 0) continue;
     const got = `got ${formatValue(wanted)} for ${formatValue(old)}`;
     const upgrade = `hybrid upgrade --stack ${stack}`;
+    const byHand = isInline()
+      ? ". An inline program: docs/pulumi/components.md#without-the-command"
+      : "";
     const obstacle = versionObstacle(old, wanted);
     if (isUpgrade && obstacle === undefined) continue;
     return obstacle === undefined
-      ? `${keyName(key)}: 'hybrid up' does not upgrade running nodes, ${got}. Fix: ${upgrade}`
+      ? `${keyName(key)}: 'hybrid up' does not upgrade running nodes, ${got}. Fix: ${upgrade}${byHand}`
       : `${keyName(key)}: ${obstacle}, ${got}. Fix: ${printedChange({ path: key, value: old }, stack)}, or set the next minor version and run '${upgrade}'`;
   }
   return undefined;

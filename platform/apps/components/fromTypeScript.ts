@@ -81,7 +81,7 @@ export function declareInCode(written: WrittenApp, settings: ClusterSettings): A
     .filter((key) => isOn(valueAt(input, key)))
     .map((key) => ({
       path: `apps[0].${key}`,
-      message: "works only in the stack file; move the application to hybrid:apps",
+      message: "works only in hybrid:apps; move the application there",
     }));
   if (ofFeatures.length > 0) throw invalidApp(input, ofFeatures);
   const { data } = schema.safeParse(input);
@@ -95,7 +95,7 @@ export function declareInCode(written: WrittenApp, settings: ClusterSettings): A
       .filter(([, content]) => typeof content !== "string")
       .map(([target]) => ({
         path: `apps[0].${key}["${target}"]`,
-        message: "expected a text, got {file: …}, which only the stack file has; use readFileSync",
+        message: "expected a text, got {file: …}, which only hybrid:apps has; use readFileSync",
       })),
   );
   if (unread.length > 0) throw invalidApp(input, unread);

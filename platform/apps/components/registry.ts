@@ -10,7 +10,7 @@ import { labelsOf } from "./appNames";
 
 export const registryOutsideStackFile = (): pulumi.RunError =>
   new pulumi.RunError(
-    "use: registry: expected it in the stack file, which sets the mirrors of the nodes, got it in TypeScript. Fix: move the entry to hybrid:apps",
+    "use: registry: expected it in hybrid:apps, which sets the mirrors of the nodes, got it in an App. Fix: move the entry there",
   );
 
 export interface RegistryCredentials {

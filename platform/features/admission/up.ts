@@ -4,6 +4,7 @@ import type { UpNotes } from "../../../cli/deploy/up/featureNotes";
 import { FixableError, problemOfError } from "../../../base/fixableError";
 import { type JsonObject, objectAt, textAt, valueAt } from "../../../base/json";
 import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { printedChange } from "../../../config/problems/printedFix";
 import {
   enforcesInReserved,
   isOfAdmission,
@@ -46,7 +47,7 @@ const checkReservedNamespaces: UpNotes = async (plan, context) => {
   const enforcement = startedBy(plan);
   if (enforcement === undefined) return [];
   const { stack, wait, interruption } = context;
-  const warn = `To deploy without enforcing there: pulumi config set --stack ${stack} --path hybrid:admission.reservedNamespaces warn`;
+  const warn = `To deploy without enforcing there: ${printedChange({ path: "admission.reservedNamespaces", value: "warn" }, stack)}`;
   const look = async (): Promise<readonly Refused[]> =>
     refusedObjects(
       { cluster: (await context.administrator()).cluster, wait, interruption },

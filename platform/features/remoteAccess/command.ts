@@ -4,7 +4,6 @@ import { isIPv4 } from "node:net";
 import path from "node:path";
 import { clusterOutputsIn } from "../../../base/pulumi/state";
 import { exitCodes, UsageError } from "../../../cli/base/command/exitCodes";
-import { rewriteFile } from "../../../cli/base/files/newFile";
 import type { FeatureInvocation } from "../../../cli/stack/featureCommand";
 import { withListEntry } from "../../../cli/stack/project/stackEdit";
 import { replaceFile } from "../../../base/replaceFile";
@@ -13,7 +12,10 @@ import { FixableError } from "../../../base/fixableError";
 import { type Json, textAt } from "../../../base/json";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import { formatValue } from "../../../config/problems/problem";
-import { readStackFile } from "../../stackFile/stackFile";
+import { readForEdit, writeSettings } from "../../../cli/stack/project/writeSettings";
+import { settingsPlace } from "../../../config/problems/wording";
+import { tryRead } from "../../../cli/base/files/tryRead";
+import { createKeysFolder } from "../../../cli/stack/keysFolder";
 import { deviceFiles, fileNames, terminalCode } from "./deviceFiles";
 import { publicKeyOf } from "./keys";
 import { deviceSchema, type RemoteAccess } from "./schema";
@@ -45,19 +47,20 @@ function ownerOf({ args: [name = ""], options: { person, role }, settings }: Con
   );
 }
 
-function requestedDevice(context: Context): Owner & Readonly<Record<"name" | "address", string>> {
-  const {
-    own,
-    stack,
-    args: [name = ""],
-  } = context;
-  if (!deviceSchema.shape.name.safeParse(name).success) {
-    throw new UsageError(
-      `name: expected lower-case letters, digits and hyphens, got ${formatValue(name)}`,
-      "use a name such as alice-phone",
-    );
-  }
-  const removal = `from hybrid:remoteAccess.devices in Pulumi.${stack}.yaml`;
+function requestedName({ args: [name = ""] }: Context): string {
+  if (deviceSchema.shape.name.safeParse(name).success) return name;
+  throw new UsageError(
+    `name: expected lower-case letters, digits and hyphens, got ${formatValue(name)}`,
+    "use a name such as alice-phone",
+  );
+}
+
+function newDevice(
+  context: Context,
+  name: string,
+): Owner & Readonly<Record<"name" | "address", string>> {
+  const { own, stack } = context;
+  const removal = `from hybrid:remoteAccess.devices in ${settingsPlace(stack)}`;
   if (own.devices.some((device) => device.name === name)) {
     throw new UsageError(
       `name: expected a new device, got ${formatValue(name)}`,
@@ -75,12 +78,12 @@ function requestedDevice(context: Context): Owner & Readonly<Record<"name" | "ad
   return { name, ...ownerOf(context), address };
 }
 
-function forwardStep({ own, settings }: Context): readonly string[] {
+function forwardStep({ own, settings, args: [name] }: Context): readonly string[] {
   const {
     address,
     nodes: [node],
   } = topologyOf(settings).entry;
-  if (node?.site !== "home" || own.devices.length > 0) return [];
+  if (node?.site !== "home" || own.devices.some((device) => device.name !== name)) return [];
   return [`In your router, forward UDP port ${own.port} to ${address ?? node.address}.`];
 }
 
@@ -104,34 +107,46 @@ const purposes: Readonly<Record<string, string>> = {
 /** Writes the files of a new device, and adds it to the stack file. It needs no passphrase. */
 export async function addDevice(context: Context): Promise<number> {
   const { directory, stack, own, settings, state, interruption, terminal } = context;
-  const privateKey = randomBytes(32).toString("base64");
-  const device = { ...requestedDevice(context), publicKey: publicKeyOf(privateKey) };
+  const deviceName = requestedName(context);
+  const folder = path.join(keysFolder, "devices", stack, deviceName);
+  // It keeps the key until the settings have the device: a program gets that edit between two runs.
+  const pendingFile = path.join(directory, folder, "pending.key");
+  const privateKey = tryRead(pendingFile)?.toString() ?? randomBytes(32).toString("base64");
+  const publicKey = publicKeyOf(privateKey);
+  const listed = own.devices.find(
+    (other) => other.name === deviceName && other.publicKey === publicKey,
+  );
+  const device = listed ?? { ...newDevice(context, deviceName), publicKey };
   const { resources } = (await state.overview()).deployment;
   const outputs = clusterOutputsIn(resources) as Json;
-  const [stackFile, up] = [`Pulumi.${stack}.yaml`, `hybrid up --stack ${stack}`];
+  const [stackFile, up] = [settingsPlace(stack), `hybrid up --stack ${stack}`];
   if (textAt(outputs, "remoteAccess", "publicKey") === "") {
     throw new FixableError(
       "hybrid:remoteAccess: is not deployed, so the server has no key yet",
       up,
     );
   }
-  const text = withListEntry(readStackFile(directory, stack), "remoteAccess", "devices", device);
-  if (text === undefined) {
-    throw new UsageError(
-      `${stackFile}: the device cannot be added without a change of other values; nothing was written`,
-      "write hybrid:remoteAccess as an indented block without anchors",
-    );
+  if (listed === undefined) {
+    const text = withListEntry(readForEdit(context).text, "remoteAccess", "devices", device);
+    if (text === undefined) {
+      throw new UsageError(
+        `${stackFile}: the device cannot be added without a change of other values; nothing was written`,
+        "write hybrid:remoteAccess as an indented block without anchors",
+      );
+    }
+    interruption.throwIfAborted();
+    createKeysFolder(directory);
+    mkdirSync(path.dirname(pendingFile), { recursive: true, mode: 0o700 });
+    replaceFile(pendingFile, privateKey, 0o600);
+    writeSettings(context, text);
   }
   const files = deviceFiles(device, privateKey, own, settings, outputs);
-  interruption.throwIfAborted();
-  const folder = path.join(keysFolder, "devices", stack, device.name);
   // Files of a removed device with this name.
   for (const name of Object.values(fileNames))
     rmSync(path.join(directory, folder, name), { force: true });
-  mkdirSync(path.join(directory, folder), { recursive: true, mode: 0o700 });
   for (const [name, content] of Object.entries(files))
     replaceFile(path.join(directory, folder, name), content, 0o600);
-  rewriteFile(path.join(directory, stackFile), text);
+  rmSync(pendingFile);
   const { stdout } = terminal.streams;
   // The QR code needs its colors.
   if (stdout.isTTY) stdout.write(`${terminalCode(files[fileNames.plain] ?? "")}\n`);

@@ -100,7 +100,9 @@ export const credentialsAreNotLiterals = releaseRule(
               subject: `machine config '${name}'`,
               actual: `has a credential in clear in ${path}`,
               expected: "an encrypted value",
-              fix: `encrypt it with "pulumi config set --secret --path '${currentStack().clearOverride?.(text) ?? "<key>"}'", and then rotate it (docs/reference/stack-file.md#encrypted-settings).`,
+              fix: currentStack().isInCode
+                ? 'store it with "pulumi config set --secret <key>", read it with config.require, and then rotate it.'
+                : `encrypt it with "pulumi config set --secret --path '${currentStack().clearOverride?.(text) ?? "<key>"}'", and then rotate it (docs/reference/stack-file.md#encrypted-settings).`,
             });
           }
         }

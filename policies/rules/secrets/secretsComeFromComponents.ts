@@ -40,7 +40,7 @@ export const secretsComeFromComponents = resourceRule(
           const file = typeof value === "string" && value !== "" && fileWithLiteral(value);
           if (!file) continue;
           const actual = `${field}.${key} is in clear in ${file}`;
-          report({ subject, actual, expected: "a secret of the stack file" });
+          report({ subject, actual, expected: "a secret of the stack" });
         }
       }
     });

@@ -22,7 +22,7 @@ jest.mock("../../../base/root", () => {
 const secret = (fields: Readonly<Record<string, unknown>>) =>
   manifest("core/v1:Secret", "s", fields, "apps");
 const inClear = (key: string, file: string): string =>
-  `Secret 'apps/s': ${key} is in clear in ${file}, expected a secret of the stack file`;
+  `Secret 'apps/s': ${key} is in clear in ${file}, expected a secret of the stack`;
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
 describeRule(secretsComeFromComponents, {

@@ -9,6 +9,7 @@ import { type ExportedState, pendingOperations } from "../../../../base/pulumi/s
 import { resourceType } from "../../../../base/pulumi/resourceTypes";
 import type { Settings } from "../../../../config/sections/settings";
 import { stackNames } from "../../../../base/pulumi/stackNames";
+import { isInCode, settingsPlace } from "../../../../config/problems/wording";
 import type { PurgeContext } from "../../../backups/leftovers/leftover";
 import { UsageError } from "../../../base/command/exitCodes";
 import { backupFoldersOf } from "../../../stack/bucket/folders";
@@ -27,7 +28,7 @@ export function requireAbsentFromStackFile(name: string, settings: Settings, sta
   if (!dnsLabel.safeParse(name).success) throw refusal(name, "which is no valid name", otherName);
   if (settings.apps.some((app) => app.name === name)) {
     const fix = `remove it from hybrid:apps, and run 'hybrid up --stack ${stack}' first`;
-    throw refusal(name, `which is in Pulumi.${stack}.yaml`, fix);
+    throw refusal(name, `which is in ${settingsPlace(stack)}`, fix);
   }
   if (coreNamespaces.includes(name) || namespaceOwners(settings).has(name)) {
     throw refusal(name, "which is a namespace of the platform", otherName);
@@ -52,7 +53,7 @@ export function requireOwnBackups(name: string, directory: string, stack: string
       continue;
     const folder = appFoldersOf(directory, otherStack).find((candidate) => own.includes(candidate));
     if (folder === undefined) continue;
-    const what = `which is in Pulumi.${otherStack}.yaml, with its backups in the same folder, ${folder}`;
+    const what = `which is in ${isInCode() ? `the stack ${otherStack}` : `Pulumi.${otherStack}.yaml`}, with its backups in the same folder, ${folder}`;
     throw refusal(name, what, "add --keep-backups, and give each stack its own 'prefix'");
   }
 }

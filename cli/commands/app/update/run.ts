@@ -3,8 +3,8 @@ import path from "node:path";
 import { FixableError } from "../../../../base/fixableError";
 import { imagesIn } from "../../../../platform/apps/deployed/images";
 import { imageVersion } from "../../../../platform/apps/images/version";
-import { readStackFile } from "../../../../platform/stackFile/stackFile";
 import { valueAt } from "../../../../base/values";
+import { settingsPlace } from "../../../../config/problems/wording";
 import { exitCodes, UsageError } from "../../../base/command/exitCodes";
 import { rewriteFile } from "../../../base/files/newFile";
 import { titledTable } from "../../../base/terminal/table";
@@ -15,6 +15,8 @@ import { type Pin, shownVersion } from "../../../deploy/versions/pins";
 import { extended } from "../../../stack/context";
 import { withValues } from "../../../stack/project/stackEdit";
 import { labStack } from "../../../stack/selectStack";
+import { readForEdit, writeSettings } from "../../../stack/project/writeSettings";
+import { tryRead } from "../../../base/files/tryRead";
 import { nextVersion } from "./nextVersion";
 
 interface Update {
@@ -32,13 +34,10 @@ const valueOf = ({ pin, image }: Update): string =>
   pin.path.endsWith(".version") ? imageVersion(image) : image;
 
 /** @param text of the stack file, from which the updates follow. @returns the function that undoes the edit */
-function write(
-  { args, directory, stack, progress }: UpInvocation,
-  text: string,
-  updates: readonly Update[],
-) {
-  const name = `Pulumi.${stack}.yaml`;
-  if (readStackFile(directory, stack) !== text)
+function write(invocation: UpInvocation, text: string, updates: readonly Update[]) {
+  const { args, directory, stack, progress } = invocation;
+  const name = settingsPlace(stack);
+  if (readForEdit(invocation).text !== text)
     throw new FixableError(`${name}: changed during this run`, "run the command again");
   const edited = withValues(
     text,
@@ -53,9 +52,9 @@ function write(
       `set ${edits}, and run 'hybrid up'`,
     );
   }
-  const file = path.join(directory, name);
-  const before = readFileSync(file);
-  rewriteFile(file, edited);
+  const file = path.join(directory, `Pulumi.${stack}.yaml`);
+  const before = tryRead(file);
+  writeSettings(invocation, edited);
   return (): void => {
     // The same run can add an address to the file.
     const now = readFileSync(file, "utf8");
@@ -77,10 +76,10 @@ function write(
 }
 
 export async function run(invocation: UpInvocation): Promise<number> {
-  const { args, directory, stack, state, progress } = invocation;
+  const { args, stack, state, progress } = invocation;
   if (stack === labStack)
     throw new UsageError("--stack: the lab has a copy of a stack file", "name that stack");
-  const text = readStackFile(directory, stack);
+  const { text, program } = readForEdit(invocation);
   const { apps } = invocation.settings;
   const deployed = imagesIn((await state.overview()).deployment.resources);
   const found = await findVersions(invocation, args).catch((error: unknown) => {
@@ -90,10 +89,14 @@ export async function run(invocation: UpInvocation): Promise<number> {
   if (found === undefined) return exitCodes.incomplete;
   const steps = found.map((version) => {
     const { app, container = app } = version.pin;
+    const running = deployed.get(app)?.get(container) ?? version.pin.image;
+    // The owner has made the edit that an earlier run has printed.
+    const isPending = program !== undefined && running !== version.pin.image;
     return {
       pin: version.pin,
+      isPending,
       isCompared: version.result.state !== "unordered",
-      ...nextVersion(version, args.includes(app), deployed.get(app)?.get(container)),
+      ...(isPending ? {} : nextVersion(version, args.includes(app), running)),
     };
   });
   const updates = steps.flatMap(({ pin, image }) => (image === undefined ? [] : { pin, image }));
@@ -122,11 +125,14 @@ export async function run(invocation: UpInvocation): Promise<number> {
           `With 'version', a new release of hybrid no longer updates ${released.join(", ")}. Run this command regularly, or remove the key once hybrid has that version.`,
         ]),
   ];
+  const isPending = steps.some((step) => step.isPending);
+  if (isPending) paragraphs.push("The program has versions that are not deployed yet.");
   const subject = found.length === 0 ? "an image in the stack file" : "a newer version";
   progress.say(paragraphs.join("\n\n") || `No application has ${subject}.`);
   const unchecked = found.some(({ result }) => result.state === "unknown");
-  const code = undo
-    ? await deploy(extended(invocation, invocation.open()), undo)
-    : exitCodes.success;
+  const code =
+    undo || isPending
+      ? await deploy(extended(invocation, invocation.open()), undo)
+      : exitCodes.success;
   return code === exitCodes.success && unchecked ? exitCodes.incomplete : code;
 }

@@ -11,6 +11,7 @@ import type { Settings } from "../../../../config/sections/settings";
 import { fullKey } from "../../../../config/file/configKeys";
 import { deployedOwnerId } from "../../../../config/deployed/state/dnsOwner";
 import { databasesOf } from "../../../../platform/features/postgres/databases";
+import { settingsPlace } from "../../../../config/problems/wording";
 import { saltOfStackFile } from "../../../stack/passphrase";
 import { StackSecrets } from "../../../stack/project/stackSecrets";
 import { bucketContextOf } from "../../../backups/recovery/context";
@@ -140,7 +141,7 @@ export async function proposeMove(old: RestoreRun, stack: string): Promise<Propo
       `--into: expected a stack that was never deployed, got "${stack}". Fix: create another one with 'hybrid init'`,
     ]);
   }
-  const inFile = (problem: string): string => `Pulumi.${stack}.yaml: ${problem}`;
+  const inFile = (problem: string): string => `${settingsPlace(stack)}: ${problem}`;
   refuseRestore(
     [
       ...moveProblems(old.settings, settings),
@@ -203,7 +204,9 @@ export async function proposeMove(old: RestoreRun, stack: string): Promise<Propo
       `The new cluster gets new authorities, the generated keys of ${old.stack}, and a copy of its backups.`,
       `${old.stack} keeps its machines, disks and cost. What it writes after these backups does not move.`,
       ...(left.length > 0
-        ? [`Pulumi.${stack}.yaml lacks these applications, so they do not move: ${left.join(", ")}`]
+        ? [
+            `${settingsPlace(stack)} lacks these applications, so they do not move: ${left.join(", ")}`,
+          ]
         : []),
     ],
   };

@@ -87,7 +87,7 @@ describe("the key login", () => {
   it("is refused in TypeScript, where it would protect nothing", () => {
     const app = { ...wiki, site: "home", login: "proxy" } as const;
     expect(() => declareInCode(app, settingsWith({ login: keycloak }))).toThrow(
-      "login: works only in the stack file",
+      "login: works only in hybrid:apps",
     );
   });
 });

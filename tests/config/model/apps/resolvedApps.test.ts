@@ -114,7 +114,7 @@ describe("a feature with an application key of its own", () => {
   it("is known to applications in TypeScript", () => {
     const settings = settingsWith({ queues }, {});
     const written = { ...shop, queue: {} };
-    expect(() => declareInCode(written, settings)).toThrow("queue: works only in the stack file");
+    expect(() => declareInCode(written, settings)).toThrow("queue: works only in hybrid:apps");
     expect(declareInCode(gitea, settings).lacks).toMatchObject([
       { key: "queue", feature: "queues" },
     ]);
@@ -156,7 +156,7 @@ describe("an application in TypeScript", () => {
 
   it.each(Object.keys(appKeysOf(features)))("is refused with the key %s", (key) => {
     expect(() => declareInCode({ ...shop, [key]: true }, settings)).toThrow(
-      `${key}: works only in the stack file`,
+      `${key}: works only in hybrid:apps`,
     );
   });
 

@@ -178,7 +178,7 @@ export async function readFiles(
       for await (const entry of entriesOf(restic, id, branch)) {
         if (entry.stored === branch.stored) tops.push(entry);
         if (entry.type === "file") [count, total] = [count + 1, total + entry.sizeBytes];
-        if (target === undefined) terminal.print(lineOf(entry));
+        if (target === undefined) terminal.printData(lineOf(entry));
       }
     }
     const fix = "choose a path from --list /, or another --at";
