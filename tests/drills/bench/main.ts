@@ -13,6 +13,7 @@ import { firstRuns } from "./firstRuns";
 import { growth } from "./growth";
 import { idleLab } from "./idleLab";
 import { type Conditions, pageOf, type Result, tableOf } from "./page";
+import { pipeline } from "./pipelineTimes";
 import { policyPack } from "./policyPack";
 import { preview } from "./previewTimes";
 import { readme } from "./readmeTimes";
@@ -23,7 +24,16 @@ import { waiting } from "./waitingTimes";
 
 /* `make bench`: writes docs/development/benchmarks.md. With a name as its argument, it only prints the figures of that benchmark. */
 
-const onPage: readonly Bench[] = [readme, waiting, restore, preview, base, commands, status];
+const onPage: readonly Bench[] = [
+  readme,
+  waiting,
+  restore,
+  preview,
+  base,
+  pipeline,
+  commands,
+  status,
+];
 
 const onlyByName: readonly Bench[] = [policyPack, growth, idleLab, tests, ...firstRuns];
 

@@ -38,9 +38,10 @@ export function median(values: readonly number[]): number {
 /** Alternates between the measurements. @returns for each of them, its result in each round */
 export async function inRounds<T>(
   measurements: readonly (() => Promise<T>)[],
+  count = rounds,
 ): Promise<readonly (readonly T[])[]> {
   const results = measurements.map((): T[] => []);
-  for (let round = 0; round < rounds; round += 1) {
+  for (let round = 0; round < count; round += 1) {
     for (const [index, measure] of measurements.entries()) results[index]?.push(await measure());
   }
   return results;

@@ -14,7 +14,12 @@ import { prepareForLab } from "../../harness/owner";
 import { checkOutRelease, lastRelease, releaseCommit } from "../../harness/releaseSources";
 import type { Finished } from "../../../../lab/lab";
 import { writeFiles } from "../../harness/npmUser";
-import { githubSteps, gitlabSteps, pipelinesDirectory, type Variables } from "./jobs";
+import {
+  githubSteps,
+  gitlabSteps,
+  pipelinesDirectory,
+  type Variables,
+} from "../../grounds/pipelineJobs";
 import { Runner, secretAtInstall } from "./runner";
 
 /** It is not contacted. A deployment refuses the domains of the documentation. */

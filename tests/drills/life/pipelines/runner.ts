@@ -4,9 +4,10 @@ import { outputOf, run } from "../../../../base/processes";
 import { root } from "../../../../base/root";
 import { shellWord } from "../../../../base/shell";
 import type { Finished, Lab } from "../../../../lab/lab";
+import { fillToolCache } from "../../../support/toolCache";
 import { copyCheckout, writeFiles } from "../../harness/npmUser";
 import { stack } from "../../harness/owner";
-import type { Step, Variables } from "./jobs";
+import type { Step, Variables } from "../../grounds/pipelineJobs";
 
 /** A job gets these only if its file passes them on. */
 const ofPipeline = new Set(["PULUMI_BACKEND_URL", "PULUMI_CONFIG_PASSPHRASE"]);
@@ -52,6 +53,8 @@ export class Runner {
     const cwd = this.at("job");
     for (const name of ["job", "temp"]) rmSync(this.at(name), { recursive: true, force: true });
     await this.#git("clone", "--quiet", ".", cwd);
+    // The cache of GitLab's offline jobs.
+    fillToolCache(path.join(cwd, ".tools", "cache"));
     writeFiles(this.at("temp"), { path: "", env: "" });
     let result: Finished = { code: 0, output: "" };
     for (const { script, env, isAlways } of steps) {

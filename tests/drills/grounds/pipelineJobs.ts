@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../../base/json";
-import { root } from "../../../../base/root";
-import { toStrings } from "../../../../base/values";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../base/json";
+import { root } from "../../../base/root";
+import { toStrings } from "../../../base/values";
 
 /* The jobs of docs/pulumi/ci as shell steps, with the variables that their CI system would set. */
 
@@ -21,7 +21,7 @@ export const pipelinesDirectory = path.join(root, "docs", "pulumi", "ci");
 const head = "github.event.pull_request.head.repo.full_name";
 const unlessCancelled = "${{ !cancelled() }}";
 
-const read = (file: string): JsonObject =>
+export const readPipeline = (file: string): JsonObject =>
   parse(readFileSync(path.resolve(pipelinesDirectory, file), "utf8")) as JsonObject;
 
 function mapped(texts: JsonObject, change: (text: string) => string): Variables {
@@ -36,7 +36,7 @@ function mapped(texts: JsonObject, change: (text: string) => string): Variables 
  * @throws Error for an expression or a condition that it does not know
  */
 export function githubSteps(file: string, event: string, contexts: Variables): readonly Step[] {
-  const workflow = read(file);
+  const workflow = readPipeline(file);
   const known = <Value>(table: Readonly<Record<string, Value>>, expression: string): Value => {
     const value = table[expression];
     if (value !== undefined) return value;
@@ -75,7 +75,7 @@ export function githubSteps(file: string, event: string, contexts: Variables): r
 
 /** `before_script` and `script` share a shell. @param variables those of GitLab and of the project */
 export function gitlabSteps(file: string, name: string, variables: Variables): readonly Step[] {
-  const pipeline = read(file);
+  const pipeline = readPipeline(file);
   const own = objectAt(pipeline, name);
   const job = { ...objectAt(pipeline, textAt(own, "extends")), ...own };
   const expanded = (text: string): string =>
@@ -89,3 +89,11 @@ export function gitlabSteps(file: string, name: string, variables: Variables): r
     { script: scriptOf("after_script"), env, isAlways: true },
   ];
 }
+
+/** The paths that a job of GitHub or of GitLab restores from its caches. */
+export const cachedPaths = (job: JsonObject): readonly string[] => [
+  ...objectsAt(job, "steps")
+    .filter((step) => textAt(step, "uses").startsWith("actions/cache"))
+    .flatMap((step) => textAt(step, "with", "path").trim().split("\n")),
+  ...toStrings(objectAt(job, "cache")["paths"]),
+];
