@@ -174,6 +174,11 @@ describe("a refusal of the copy", () => {
     );
   });
 
+  it("has the owner's addresses in a fix for a program", () => {
+    const fix = (address: string): string => `fix: set settings.nodes[0].address to "${address}"`;
+    expect(forSourceFile(fix("127.30.1.10"), record)).toBe(fix("192.168.1.10"));
+  });
+
   it("is unchanged for Pulumi.lab.yaml", () => {
     const message = refusal(settingFix("cluster.name", "lab"));
     expect(forSourceFile(message, {})).toBe(message);

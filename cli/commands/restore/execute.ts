@@ -4,6 +4,7 @@ import { takeFailedConnections } from "../../../components/shared/kubernetes/fai
 import { FixableError } from "../../../base/fixableError";
 import { restoreVariable, unjoinedVariable } from "../../../config/run/restoreRun";
 import { messageOf } from "../../../base/messageOf";
+import { isInCode } from "../../../config/problems/wording";
 import { refuseOutdated, removeJournal, type RestoreJournal } from "../../backups/loss/journal";
 import { LeaseError, RestoreLease } from "../../backups/loss/lease";
 import type { DataContext } from "../../backups/loss/loss";
@@ -183,7 +184,7 @@ const earlierBackups =
 const otherDeployers = ({ directory, stack, options }: RestoreRun): string =>
   existsSync(path.join(directory, ".git")) && options.backend === undefined
     ? ""
-    : `If CI or another machine deploys this stack: commit Pulumi.${stack}.yaml of this folder there, and log it in to the backend that 'pulumi whoami -v' shows here.`;
+    : `If CI or another machine deploys this stack: commit ${isInCode() ? "the program and " : ""}Pulumi.${stack}.yaml of this folder there, and log it in to the backend that 'pulumi whoami -v' shows here.`;
 
 /** Carries a confirmed plan out, or continues it. @returns the exit code */
 export async function carryOut(
