@@ -98,6 +98,18 @@ it("reads the settings, the workers and the files of a program, and runs no appl
   });
 });
 
+it("does not count a module of NODE_OPTIONS among the files of a program", () => {
+  write({ "tracing.js": "" });
+  const NODE_OPTIONS = `--require ${path.join(directory, "tracing.js")}`;
+  const replaced = jest.replaceProperty(process, "env", { ...process.env, NODE_OPTIONS });
+  try {
+    read('new HybridCluster("demo", { settings });');
+  } finally {
+    replaced.restore();
+  }
+  expect(programOf(directory, "dev")?.files).toEqual([path.join(directory, "index.ts")]);
+});
+
 it("reads an ES module in another folder that awaits its settings", () => {
   write({
     "Pulumi.yaml": "name: infra\nruntime: nodejs\nmain: src/main.ts\n",

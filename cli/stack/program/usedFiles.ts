@@ -21,6 +21,9 @@ const pathArguments = ["chart", "path", "directory", "file", "files"];
 /** Starts to note the files that the owner's code loads or reads, and those that its resources name. */
 export function watchFiles(): () => readonly string[] {
   const used = new Set<string>();
+  const loaded = (): readonly string[] => Object.keys(createRequire(__filename).cache);
+  // NODE_OPTIONS can load modules before the program.
+  const preloaded = new Set(loaded());
   const note = (place: unknown): void => {
     if (typeof place !== "string" && !(place instanceof URL)) return;
     const file = path.resolve(pathOf(place));
@@ -52,7 +55,7 @@ export function watchFiles(): () => readonly string[] {
     return undefined;
   });
   return () => {
-    Object.keys(createRequire(__filename).cache).forEach(note);
+    for (const file of loaded()) if (!preloaded.has(file)) note(file);
     return [...used].toSorted();
   };
 }
