@@ -17,6 +17,7 @@ import { hybridSource } from "../../backups/state/hybridSource";
 import { moveLocalRemote } from "../../backups/state/restoreProject";
 import { UsageError } from "../../base/command/exitCodes";
 import { maximumTime } from "../../base/time";
+import { refuseOtherProject } from "../../deploy/interview/project";
 import { installArguments } from "../../stack/project/npmrc";
 import { selectStack } from "../../stack/selectStack";
 import type { RestoreInvocation } from "./context";
@@ -90,6 +91,7 @@ export async function ensureProject(
       "remove the option",
     );
   }
+  refuseOtherProject(directory, sheet.project);
   await invocation.prepare({ tools: ["rclone"] });
   // Its fixes name `hybrid state fetch`: the `--at` of this command sets only the data back.
   const archive = await fetchArchive(invocation, { sheet, at: maximumTime, file });

@@ -8,7 +8,7 @@ import { readJournal, type RestoreJournal, writeJournal } from "../../backups/lo
 import { RestoreRecord, steps } from "../../backups/loss/record";
 import { requireCurrentImports } from "../../backups/state/requiredEdits";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
-import { findProject } from "../../deploy/interview/project";
+import { locateProject } from "../../deploy/interview/project";
 import { renewProxmoxTrust } from "../../deploy/interview/proxmoxTrust";
 import { printStatus } from "../../health/status/printStatus";
 import { writeCredentials } from "../../stack/cluster/credentials";
@@ -67,7 +67,7 @@ function refuseIdleOptions({ options }: RestoreInvocation): void {
 
 /** Changes into the project. Paths still lead to the files that the owner meant. */
 function inProject(typed: RestoreInvocation): RestoreInvocation {
-  const directory = findProject(typed.directory);
+  const directory = locateProject(typed.directory);
   const located = (file: string): string =>
     file === "-" || directory === typed.directory ? file : path.resolve(typed.directory, file);
   const { proxmoxTokenFile, hcloudTokenFile } = typed.options;

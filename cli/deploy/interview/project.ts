@@ -22,30 +22,39 @@ const valueIn = (file: string, key: string): unknown =>
   existsSync(file) ? parseYaml(readLossy(file)).document.get(key) : undefined;
 
 /** The folder in which npm has installed the package, or the project around the working directory. */
-export function findProject(typedIn: string): string {
+export function locateProject(typedIn: string): string {
   const around = projectDirectory();
   const isInside =
     isTaken(path.join(around, "Pulumi.yaml")) && typedIn.startsWith(around + path.sep);
   const directory = isInside && !isTaken(path.join(typedIn, "package.json")) ? around : typedIn;
-  const manifest = path.join(directory, "package.json");
-  if (!existsSync(manifest)) {
-    throw new UsageError(
-      `package.json: not found in ${directory}`,
-      "change into the folder in which you installed the package",
-    );
-  }
-  if (valueIn(manifest, "type") === "module") {
+  if (existsSync(path.join(directory, "package.json"))) return directory;
+  throw new UsageError(
+    `package.json: not found in ${directory}`,
+    "change into the folder in which you installed the package",
+  );
+}
+
+/** @throws UsageError if the folder has a Pulumi project with another name */
+export function refuseOtherProject(directory: string, expected: string): void {
+  const name = valueIn(path.join(directory, "Pulumi.yaml"), "name");
+  if (name === undefined || name === expected || directory === packageDirectory) return;
+  throw new UsageError(
+    `Pulumi.yaml: belongs to another project, ${JSON.stringify(name)}`,
+    "install the package in an empty folder",
+  );
+}
+
+/** The result of `locateProject`, if the files of `hybrid init` can run there. */
+export function findProject(typedIn: string): string {
+  const directory = locateProject(typedIn);
+  if (valueIn(path.join(directory, "package.json"), "type") === "module") {
     throw new UsageError(
       'package.json: expected CommonJS, got "type": "module"',
       "npm pkg delete type",
     );
   }
-  const name = valueIn(path.join(directory, "Pulumi.yaml"), "name");
-  if (name === undefined || name === "hybrid" || directory === packageDirectory) return directory;
-  throw new UsageError(
-    `Pulumi.yaml: belongs to another project, ${JSON.stringify(name)}`,
-    "install the package in an empty folder",
-  );
+  refuseOtherProject(directory, "hybrid");
+  return directory;
 }
 
 export interface Written {

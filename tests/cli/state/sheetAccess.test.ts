@@ -155,6 +155,18 @@ describe("a sheet whose key the bucket refuses", () => {
   );
 });
 
+it("restores into a Pulumi project of any name and module type, if the sheet has that name", async () => {
+  writeFileSync(path.join(directory, "Pulumi.yaml"), "name: infra\nruntime: nodejs\n");
+  writeFileSync(path.join(directory, "package.json"), '{ "type": "module" }');
+  const programs = { rclone: () => ({ code: 1, stderr: "the bucket is asked" }) };
+  const restore = async (project: string): Promise<string> => {
+    const input = formatSheet({ ...printed, project });
+    return (await runHybrid("restore -", { directory, input, programs })).stderr;
+  };
+  expect(await restore("infra")).toContain("the bucket is asked");
+  expect(await restore("hybrid")).toContain('belongs to another project, "infra"');
+});
+
 describe("a project whose code imports a removed module", () => {
   const file = (): string => path.join(directory, "custom", "index.ts");
   const edit = 'import "hybrid";';
