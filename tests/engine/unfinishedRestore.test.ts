@@ -24,7 +24,8 @@ it("refuses a plain 'pulumi up' until the restore of the cluster has ended", asy
       "test: its restore has not ended. Nothing was changed. Fix: hybrid restore",
     );
     expect([code === 0, /\n\s+at /.test(stdout)]).toEqual([false, false]);
-    expect((await up({ [restoreVariable]: "true" })).code).toBe(0);
+    expect((await up({ [restoreVariable]: "true", TEST_IN_CODE: "true" })).code).toBe(0);
+    expect((await up({ TEST_IN_CODE: "true" })).stdout).toContain("its restore has not ended");
     cluster.set(recordPath, { data: { end: "" } });
     expect((await up()).code).toBe(0);
   } finally {

@@ -10,7 +10,7 @@ import {
 import { type JsonObject, textAt } from "../../../base/json";
 import type { ConfigMap } from "../../../base/kubernetes/kinds/builtIn";
 import { isRecovery } from "../../../config/run/recoveryRun";
-import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { deployedOutputs } from "../../../config/deployed/state/clusterResources";
 import { mayConnectTo } from "../../../config/run/simulatedRun";
 import { Connection } from "../../shared/kubernetes/connection";
 import { isLostRequest } from "../../shared/kubernetes/lostRequests";
@@ -50,12 +50,7 @@ export async function rejectDuringRestore(resources: JsonObject, stack: string):
   // Mocks have no engine.
   if (pulumi.runtime.isDryRun() || pulumi.runtime.getEngine() === undefined) return;
   if (isRestore() || isRecovery()) return;
-  const root = Object.values(resources).find(
-    (resource) => textAt(resource, "type") === resourceType.stack,
-  );
-  if (
-    existsSync(journalName(stack)) ||
-    (await isBeingRestored(textAt(root, "outputs", "kubeconfig")))
-  )
+  const kubeconfig = textAt(deployedOutputs(resources), "kubeconfig");
+  if (existsSync(journalName(stack)) || (await isBeingRestored(kubeconfig)))
     throw new pulumi.RunError(unfinishedRestore(stack));
 }

@@ -11,6 +11,7 @@ import {
 import { resourceType } from "../../../base/pulumi/resourceTypes";
 import { valueAtPath } from "../../../base/values";
 import { tagOf } from "../../../base/versions";
+import { deployedOutputs } from "../state/clusterResources";
 import { clusterNameOf, type DeployedNode, deployedNodes, patchValue } from "../state/nodes";
 import { type DeployedStack, type FixedSettings, fixedResources } from "./fixedSettings";
 import type { TopologyNode } from "../../model/nodes/topology";
@@ -134,7 +135,7 @@ export function deployedStackOf(
   const vault = find(fixedResources.vaultServers);
   const ha = objectAt(vault, "values", "server", "ha");
   const vaultConfiguration = textAt(ha, "raft", "config") || textAt(ha, "config");
-  const outputs = { ...find(/::pulumi:pulumi:Stack::/), ...find(/\$hybrid:cluster:Outputs::/) };
+  const outputs = deployedOutputs(resources);
   const overridden = Object.entries(chartValues).filter(([, path]) =>
     Object.values(helmValues).some((values) => valueAtPath(values, path) !== undefined),
   );

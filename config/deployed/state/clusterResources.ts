@@ -1,5 +1,6 @@
-import { type JsonObject, textAt } from "../../../base/json";
+import { type JsonObject, objectAt, textAt } from "../../../base/json";
 import { resourceType } from "../../../base/pulumi/resourceTypes";
+import { typeOfUrn } from "../../../base/pulumi/urn";
 import { belowNode, clusterNameOf, deployedNodes, nameOf } from "./nodes";
 
 const componentType =
@@ -44,4 +45,15 @@ export function clusterResources(
     );
   };
   return Object.fromEntries(Object.entries(resources).filter(([urn]) => isOwn(urn)));
+}
+
+/** The outputs of the stack, and above them those of a cluster whose settings are in code. */
+export function deployedOutputs(resources: JsonObject): JsonObject {
+  const outputsOf = (type: string): JsonObject =>
+    objectAt(
+      resources,
+      Object.keys(resources).find((urn) => typeOfUrn(urn) === type) ?? "",
+      "outputs",
+    );
+  return { ...outputsOf(resourceType.stack), ...outputsOf(resourceType.clusterOutputs) };
 }
