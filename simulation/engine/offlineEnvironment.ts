@@ -14,9 +14,11 @@ export const offlinePassphrase = "offline";
 
 const preload = require.resolve("./preload.js");
 
-/** Variables that configure real accounts, clusters or stacks. */
+/** Variables that configure real accounts, clusters or stacks. The switch for the type check of a program stays. */
 const isExcluded = (name: string): boolean =>
-  /^(PULUMI_|HCLOUD_|PROXMOX_VE_|TALOSCONFIG$|KUBECONFIG$|HELM_)/.test(name);
+  /^(PULUMI_(?!NODEJS_TRANSPILE_ONLY$)|HCLOUD_|PROXMOX_VE_|TALOSCONFIG$|KUBECONFIG$|HELM_)/.test(
+    name,
+  );
 
 /** PATH with the project's tools before the user's. */
 const searchPath = (root: string, inherited = ""): string =>
