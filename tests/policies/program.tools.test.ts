@@ -14,6 +14,7 @@ import { isNeedless } from "./mutation/needless";
 import { readsOf, verdictWithout } from "./mutation/reads";
 import { mutationTable } from "./mutation/table";
 import { verdictOf } from "./mutation/verdicts";
+import { protectedResources } from "./protectedResources";
 import { recordedProgram } from "./recordedProgram";
 import { pageText } from "../support/readme";
 
@@ -89,17 +90,19 @@ describe("the production program", () => {
     for (const text of patches) expect(text).toMatch(/allowDownPeerBypass: (true|false)/);
   });
 
-  it("protects exactly the resources that docs/pulumi/deploy.md#the-plan-guard lists", () => {
-    const listed = pageText("docs/pulumi/deploy.md#the-plan-guard")
-      .split("\n")
-      .flatMap((line) => {
-        const [, type, names = ""] = /^\| `(.+?)` +\| (.+?) +\|/.exec(line) ?? [];
-        return [...names.matchAll(/`(.+?)`/g)].map(([, name]) => `${type} ${name}`);
-      });
+  it("protects exactly the resources that hold keys or data", () => {
+    const listed = Object.entries(protectedResources).flatMap(([type, names]) =>
+      names.map((name) => `${type} ${name}`),
+    );
     const kept = program
       .filter(({ protect }) => protect === true)
       .map(({ type, name }) => `${type} ${name}`);
     expect(listed.toSorted()).toEqual(kept.toSorted());
+  });
+
+  it("protects the types that docs/pulumi/deploy.md#protected-resources lists", () => {
+    const page = pageText("docs/pulumi/deploy.md#protected-resources");
+    expect(page.match(/(?<=^\| `)[^`]+/gm)).toEqual(Object.keys(protectedResources));
   });
 
   it("violates no rule, and has its cost as the only advisory", () => {

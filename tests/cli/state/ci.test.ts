@@ -148,15 +148,12 @@ describe("the variable that skips checkpoints", () => {
     },
   );
 
-  it.each(["docs/pulumi/deploy.md#ci", "docs/pulumi/deploy.md#the-plan-guard"])(
-    "is set in the same way in %s",
-    (link) => {
-      const page = pageText(link);
-      const commands = page.match(/(?<=```sh\n)[^`]+/g)?.join("") ?? "";
-      expect(commands).toContain("pulumi preview");
-      expect(faultsIn(commands)).toEqual([]);
-    },
-  );
+  it("is set in the same way in docs/pulumi/deploy.md#ci", () => {
+    const page = pageText("docs/pulumi/deploy.md#ci");
+    const commands = page.match(/(?<=```sh\n)[^`]+/g)?.join("") ?? "";
+    expect(commands).toContain("pulumi preview");
+    expect(faultsIn(commands)).toEqual([]);
+  });
 
   it.each([
     "- run: pulumi preview",
