@@ -4,7 +4,7 @@ import { comparisonSetting } from "../plugins/providers";
 import { changeSetting } from "../settings";
 import type { Store } from "../store";
 
-/* The simulation of `hybrid preview --base`: one run deploys the base, and a second one previews the change. */
+/* The simulation of a preview with `--base`: one run deploys the base, and a second one previews the change. */
 
 /** The policy pack takes it for public, and the internet does not route it (RFC 2544). */
 export const simulatedPublicCidr = "198.18.0.0/24";

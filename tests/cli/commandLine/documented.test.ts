@@ -26,7 +26,7 @@ function commandsIn(file: string, text: string): readonly string[] {
     ];
   }
   const withValues = text.replaceAll(/\$\{[^{}]*\}/g, "VALUE");
-  const pattern = String.raw`(?<![\w/-])hybrid (${firstWords})(?![\w:-])("\$\w+"|[^'"\x60\\\n])*`;
+  const pattern = String.raw`(?<![\w/-])hybrid (${firstWords})(?![\w:-])("(\$\w+|\w+VALUE)"|[^'"\x60\\\n])*`;
   // A sentence goes on after the command.
   return (withValues.match(new RegExp(pattern, "g")) ?? []).map((line) =>
     line.replace(/([,;.:]( |$)|\$\{|\)).*/, ""),
