@@ -75,9 +75,9 @@ async function checkChanges(
   const stack = pulumi.getStack();
   const all = await deployedResources();
   const { components } = compositionOf(settings);
+  const created = [...components.values()];
   const isJudged = (section: string): boolean =>
-    hasAllSections === true ||
-    [...components.values()].includes(componentsBySection[section] ?? "");
+    hasAllSections === true || created.includes(componentsBySection[section] ?? "");
   const resources = clusterResources(
     all,
     settings.cluster.name,
@@ -88,16 +88,18 @@ async function checkChanges(
   await rejectDuringRestore(resources, stack);
   const read = deployedStackOf(resources, settings.helmValues);
   // A component that the program creates later starts another check, which judges its section.
-  const known = Object.entries(read.fixedSettings).filter(([key]) => {
-    const section = /^(vault(?=\.(flavor|storage))|dns|inference)/.exec(key)?.[0];
-    return section === undefined || isJudged(section);
-  });
-  const deployed = { ...read, fixedSettings: Object.fromEntries(known) };
+  const judgedOf = (fixed: FixedSettings): FixedSettings =>
+    Object.fromEntries(
+      Object.entries(fixed).filter(([key]) => {
+        const section = /^(vault(?=\.(flavor|storage))|dns|inference)/.exec(key)?.[0];
+        return section === undefined || isJudged(section);
+      }),
+    );
+  const deployed = { ...read, fixedSettings: judgedOf(read.fixedSettings) };
   const platform = platformOfSettings(settings) ?? platformOfState(resources);
-  const fixedSettings = await checkedFixedSettings(
-    settings,
-    { resources, stack: deployed },
-    platform,
+  // The next run takes the output for what is deployed, so it has no value that this check has not compared.
+  const fixedSettings = judgedOf(
+    await checkedFixedSettings(settings, { resources, stack: deployed }, platform),
   );
   if (replacedNode() !== undefined) return fixedSettings;
   await platform?.rejectDataLoss(settings, resources);
