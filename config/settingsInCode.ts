@@ -5,6 +5,8 @@ import { ConfigError } from "./problems/configError";
 import { joinProblems } from "./joinProblems";
 import { withDeployedVersions } from "./deployed/state/versions";
 import { judgeFindings } from "./checks/common/judgeFindings";
+import { dnsTokenProblems } from "./checks/dns/provider";
+import { fullKey, parseSection } from "./file/configKeys";
 import { withFilesBeside } from "./file/filesBeside";
 import { textFix } from "./problems/fix";
 import { placeholdersOfRun } from "./deployed/state/placeholdersOfRun";
@@ -77,6 +79,9 @@ export function validatedSettings(given: ClusterSettings | Settings, platform: P
       (resource) => valueAt(resource, "inputs", "cluster", "name") === name,
     );
   sections["cluster"] = withDeployedVersions(sections["cluster"], stack, resourcesOfCluster, warn);
+  // The policy pack skips an invalid section, with its limits.
+  const policy = parseSection(pulumi.runtime.getConfig(fullKey("policy")));
+  if (policy !== undefined) sections["policy"] = policy;
   const judging = judgingOfRun();
   const deployed = platform.withState(sections);
   const { settings, problems, warnings } = validateWith(platform, deployed.sections, {
@@ -88,6 +93,7 @@ export function validatedSettings(given: ClusterSettings | Settings, platform: P
     ...problems,
     ...judgeFindings(findings, judging),
     ...placeholdersOfRun(settings ?? {}, judging),
+    ...dnsTokenProblems(settings ?? {}, secretsOfRun()[fullKey("dnsToken")]),
   ]);
   const errors = joinProblems(found, { stack, file: undefined }, (text) => void warn(text));
   if (settings === undefined || errors.length > 0) throw new ConfigError(errors, stack);

@@ -1,13 +1,18 @@
-import { valueAtPath } from "../../base/values";
+import { isDeepStrictEqual } from "node:util";
+import * as pulumi from "@pulumi/pulumi";
+import { valueAt, valueAtPath } from "../../base/values";
+import { parseSection, shortKey } from "../../config/file/configKeys";
+import { programKey } from "../../config/file/programFacts";
 import type { HeldVersions } from "../../config/deployed/state/upgradeRun";
 import { textFix } from "../../config/problems/fix";
 import { throwProblems } from "../../config/problems/inCode";
 import { parsePath } from "../../config/problems/problem";
-import { keyName, warn } from "../../config/problems/wording";
+import { keyName, staysInConfig, warn } from "../../config/problems/wording";
 import type { Settings } from "../../config/sections/settings";
 import { type ClusterSettings, isValidated } from "../../config/settingsInCode";
 import { declarationsOf } from "../shared/routing/declarations";
 import { compositionOf } from "../shared/run/composition";
+import { clusterCount } from "../shared/run/ofCluster";
 
 const page = "docs/pulumi/components.md";
 
@@ -45,6 +50,23 @@ async function warnOfUnreadSections(written: object, settings: Settings): Promis
   }
 }
 
+/** The manual shows each section as YAML, so an owner can write one into the stack's configuration. */
+async function warnOfStoredSections(settings: Settings): Promise<void> {
+  const { written } = compositionOf(await Promise.resolve(settings));
+  // Another cluster can have its settings there.
+  if (written === undefined || clusterCount() > 1) return;
+  const inCode: unknown = JSON.parse(JSON.stringify(written));
+  for (const [key, text] of Object.entries(pulumi.runtime.allConfig())) {
+    const [section, stored] = [shortKey(key), parseSection(text)];
+    const isSection = section !== key && key !== programKey && typeof stored === "object";
+    if (!isSection || staysInConfig(section)) continue;
+    if (isDeepStrictEqual(stored, valueAt(inCode, section))) continue;
+    await warn(
+      `Pulumi.${pulumi.getStack()}.yaml: its section ${section} has no effect, because the settings are in code. Fix: move it to settings.${section}`,
+    );
+  }
+}
+
 /** @throws ConfigError if the settings have a feature that nothing creates. The run would delete a deployed one */
 export async function requirePlatform(settings: Settings): Promise<void> {
   const { components, written } = compositionOf(await Promise.resolve(settings));
@@ -67,6 +89,7 @@ export function warnOfArguments(
   // Validated settings have these sections, whether the owner wrote them or not.
   const written = isInCode ? given : { ...settings, vault: undefined, appBackups: undefined };
   void warnOfUnreadSections(written, settings);
+  void warnOfStoredSections(settings);
   if (isInCode && upgrade !== undefined) {
     void warn("upgrade: is set, so workers change all at once. Fix: remove it after the upgrade");
   }

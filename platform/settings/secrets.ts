@@ -74,7 +74,7 @@ export function platformSecrets(settings: Settings, given: ByKey = {}): Platform
     (key) => /^apps:(.+)/.exec(key)?.[1] ?? [],
   );
   const byKey = (keys: readonly string[], prefix = ""): ByKey =>
-    Object.fromEntries(keys.map((key) => [key, read(prefix + key)])) as ByKey;
+    Object.fromEntries(keys.map((key) => [key, read(prefix + key) ?? pulumi.secret("")]));
   const appKeys = [...ofApps, ...stored];
   return {
     apps: byKey(appKeys, "apps:"),

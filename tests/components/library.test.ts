@@ -155,6 +155,61 @@ it("warns of a section without its component", async () => {
   ]);
 });
 
+describe("with a configuration", () => {
+  const configure = (config: Readonly<Record<string, string>>): void => {
+    pulumi.runtime.setAllConfig(config, ["hybrid:dnsToken"]);
+  };
+
+  afterEach(() => {
+    pulumi.runtime.setAllConfig({});
+  });
+
+  it("warns of a section there", async () => {
+    const warn = jest.spyOn(console, "warn").mockImplementation(() => undefined);
+    await resourcesOf(() => {
+      const cluster = JSON.stringify(oneVps.cluster);
+      configure({ "hybrid:backup": "{}", "hybrid:policy": "{}", "hybrid:cluster": cluster });
+      clusterOf();
+    });
+    const printed = warn.mock.calls.join("\n");
+    warn.mockRestore();
+    expect(printed.match(/its section.*/g)).toEqual([
+      "its section backup has no effect, because the settings are in code. Fix: move it to settings.backup",
+    ]);
+  });
+
+  it("gives the settings its policy, whose levels the feature admission follows", async () => {
+    await resourcesOf(() => {
+      configure({ "hybrid:policy": '{"rules":{"images-are-pinned":"advisory"}}' });
+      expect(clusterOf().settings.policy?.rules).toEqual({ "images-are-pinned": "advisory" });
+    });
+  });
+
+  it.each([
+    ["hybrid:policy", '{"budgett":{}}', /hybrid:policy\.budgett: unknown key/],
+    ["hybrid:dnsToken", "Bearer abc", /hybrid:dnsToken: expected an API token/],
+    ["hybrid:hcloudToken", " ", /secrets\.hcloudToken: is missing/],
+  ])("refuses what a stack file refuses in %s", async (key, value, reason) => {
+    await setMocks();
+    configure({ [key]: value });
+    const dns = { provider: { name: "cloudflare", zones: ["example.org"] } };
+    const settings = { ...oneVps, dns } as ClusterSettings;
+    expect(() => new HybridCluster("one-vps", { settings })).toThrow(reason);
+  });
+});
+
+it("records a setting of Vault as deployed only if the guard has compared it", async () => {
+  const recorded = async (hasVault: boolean): Promise<unknown> => {
+    const run = await setMocks();
+    const cluster = clusterOf();
+    if (hasVault) new Vault("vault", { cluster });
+    await run.resources();
+    return cluster.outputs["fixedSettings"];
+  };
+  expect(await recorded(true)).toHaveProperty(["vault.flavor"]);
+  expect(await recorded(false)).not.toHaveProperty(["vault.flavor"]);
+});
+
 it.each<[string, () => unknown, RegExp]>([
   [
     "an Output",
