@@ -1,4 +1,4 @@
-import { lstatSync, readdirSync } from "node:fs";
+import { type Dirent, lstatSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { packageDirectory } from "../../../base/root";
 import { staysInside } from "../../../config/file/projectFile";
@@ -33,15 +33,25 @@ function filesAt(directory: string, name: string): readonly string[] {
   );
 }
 
-const source = /\.[cm]?[jt]s$|tsconfig.*\.json$/;
+/** With the manifests of local packages, such as the SDKs of `pulumi package add`. */
+const source = /\.[cm]?[jt]s$|(tsconfig.*|(^|\/)package)\.json$/;
 
 /** What the commands and the compiler write, and the keys. */
 const generatedFolder =
   /^(\..*|node_modules|backups|bin|coverage|dist|etcd-snapshots|export|keys)$/;
 
+/** None of a folder that belongs to another user, such as the data of a container. */
+function entriesAt(folder: string): readonly Dirent[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true });
+  } catch {
+    return [];
+  }
+}
+
 /** The sources of an own program. The compiler also needs those that have only types, and which no run loads. */
 const sourcesBelow = (directory: string, folder = ""): readonly string[] =>
-  readdirSync(path.join(directory, folder), { withFileTypes: true }).flatMap((entry) => {
+  entriesAt(path.join(directory, folder)).flatMap((entry) => {
     const name = path.posix.join(folder, entry.name);
     if (!entry.isDirectory()) return source.test(name) ? [name] : [];
     const isGenerated =
@@ -78,8 +88,15 @@ export function programFiles(directory: string, stack: string): readonly string[
   }
 }
 
+/** Whether a name is one of these, or below one. */
+function isAmong(names: ReadonlySet<string>, name: string): boolean {
+  const folder = path.dirname(name);
+  return names.has(name) || (folder !== name && isAmong(names, folder));
+}
+
 /**
- * The code and the settings of a project. Above the limit, it omits the largest files of its folders.
+ * The code and the settings of a project. Above the limit, it omits the largest files of its folders, and those that
+ * the program uses last.
  *
  * @param used the result of `programFiles`. A restore writes only into the project, and never into `keys/`
  */
@@ -88,17 +105,17 @@ export function projectContent(
   used: readonly string[] = [],
   limitBytes = projectLimitBytes,
 ): ProjectContent {
-  const omitted = used.filter((name) => !staysInside(name) || name.startsWith(`${keysFolder}/`));
+  const isOutside = (name: string): boolean =>
+    !staysInside(name) || `${name}/`.startsWith(`${keysFolder}/`);
+  const [omitted, needed] = [used.filter(isOutside), new Set(used)];
+  const rankOf = (name: string): number =>
+    name.includes("/") ? 2 - Number(isAmong(needed, name)) : 0;
   const found = namesIn(
     directory,
-    used.filter((name) => name !== "" && !omitted.includes(name)),
+    used.filter((name) => name !== "" && !isOutside(name)),
   )
-    .map((name) => ({ name, status: lstatSync(path.join(directory, name)) }))
-    .toSorted(
-      (a, b) =>
-        Number(a.name.includes("/")) - Number(b.name.includes("/")) ||
-        a.status.size - b.status.size,
-    );
+    .map((name) => ({ name, rank: rankOf(name), status: lstatSync(path.join(directory, name)) }))
+    .toSorted((a, b) => a.rank - b.rank || a.status.size - b.status.size);
   const files: Record<string, ProjectContent["files"][string]> = {};
   let free = limitBytes;
   for (const { name, status } of found) {
@@ -121,6 +138,7 @@ export const omissionRule = `it takes only files of the project outside ${keysFo
 /** The files that the program of a stack needs, and that a backup would lack. */
 export function missingProgramFiles(directory: string, stack: string): readonly string[] {
   const used = programFiles(directory, stack);
-  const isUsed = (name: string): boolean => used.some((own) => `${name}/`.startsWith(`${own}/`));
-  return used.length === 0 ? [] : projectContent(directory, used).omitted.filter(isUsed);
+  if (used.length === 0) return [];
+  const needed = new Set(used);
+  return projectContent(directory, used).omitted.filter((name) => isAmong(needed, name));
 }

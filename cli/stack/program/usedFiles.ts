@@ -4,7 +4,7 @@ import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { getCallSites } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
-import { packageDirectory } from "../../../base/root";
+import { packageDirectory, projectDirectory } from "../../../base/root";
 
 /** Whether a file belongs to the owner, and not to Node, a package or hybrid. */
 const isOwn = (file: string): boolean =>
@@ -17,6 +17,22 @@ const pathOf = (place: string | URL): string =>
 
 /** The arguments with which a chart, a YAML file or a folder of Kustomize names a local path. */
 const pathArguments = ["chart", "path", "directory", "file", "files"];
+
+/** Whether a package reads a file of the project for the owner's code, as `dotenv` does. */
+const isReadForOwner = (reader: string, place: unknown): boolean =>
+  reader.includes("/node_modules/") &&
+  !reader.startsWith(`${packageDirectory}/`) &&
+  path.resolve(pathOf(String(place))).startsWith(`${projectDirectory()}/`);
+
+/** The paths of the assets and archives in the inputs of a resource. */
+function assetPaths(value: unknown, seen = new Set<unknown>()): readonly Promise<string>[] {
+  if (typeof value !== "object" || value === null || seen.has(value)) return [];
+  seen.add(value);
+  if (value instanceof pulumi.asset.FileAsset || value instanceof pulumi.asset.FileArchive)
+    return [value.path];
+  const isData = Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype;
+  return isData ? Object.values(value).flatMap((part) => assetPaths(part, seen)) : [];
+}
 
 /** Starts to note the files that the owner's code loads or reads, and those that its resources name. */
 export function watchFiles(): () => readonly string[] {
@@ -44,14 +60,19 @@ export function watchFiles(): () => readonly string[] {
   for (const [owner, name] of readers) {
     const read = Reflect.get(owner, name) as (...args: readonly unknown[]) => unknown;
     Reflect.set(owner, name, (...args: readonly unknown[]) => {
-      if (isOwn(pathOf(getCallSites(2)[1]?.scriptName ?? ""))) note(args[0]);
+      const reader = pathOf(getCallSites(2)[1]?.scriptName ?? "");
+      if (isOwn(reader) || isReadForOwner(reader, args[0])) note(args[0]);
       return read(...args);
     });
   }
   syncBuiltinESMExports();
   pulumi.runtime.registerStackTransformation(({ type, props }) => {
-    if (/^kubernetes:(helm\.sh|yaml|kustomize)/.test(type))
-      pathArguments.flatMap((name): unknown => props[name]).forEach(note);
+    if (/^kubernetes:(helm\.sh|yaml|kustomize)/.test(type)) {
+      const places = pathArguments.flatMap((name): unknown => props[name]);
+      const patterns = places.filter((place) => typeof place === "string");
+      [...patterns, ...fs.globSync(patterns)].forEach(note);
+    }
+    for (const place of assetPaths(props)) void place.then(note);
     return undefined;
   });
   return () => {
