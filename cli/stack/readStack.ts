@@ -13,8 +13,8 @@ import type { ParsedStackFile } from "../../platform/stackFile/parsedStackFile";
 import { readParsedStack, StackFileError } from "../../platform/stackFile/stackFile";
 import { sharedStackFile } from "../../platform/stackFile/stackText";
 import { stackFileYaml } from "../../simulation/engine/dummyStack";
-import type { ProgramAnswer } from "./program/answer";
-import { askProgram, encryptedValue } from "./program/askProgram";
+import { encryptedValue, type ProgramAnswer } from "./program/answer";
+import { askProgram } from "./program/askProgram";
 import { selectedStack } from "./selectedStack";
 
 /* The one place from which a command gets the written settings, whether a stack file or a program has them. */
@@ -95,6 +95,16 @@ function answerFor(
 /** What the program of a stack hands over. Undefined if the settings are in the stack file. */
 export const programOf = (directory: string, stack: string): ProgramAnswer | undefined =>
   answerFor(directory, stack, storedFile(directory, stack));
+
+/** For a run on simulated vendors, whose backend has no other stack. @throws StackFileError if the program reads one */
+export function refuseOtherStacks(directory: string, stack: string): void {
+  const stacks = programOf(directory, stack)?.stacks ?? [];
+  if (stacks.length === 0) return;
+  throw new StackFileError(
+    `the program reads the stack ${stacks.join(" and ")}, and this command runs offline`,
+    "run 'hybrid preview --base HEAD', where its outputs are unknown, or 'hybrid preview --live'",
+  );
+}
 
 /** The file of a stack, for its key and its secrets. Only a program can do without one. @throws StackFileError */
 export const readStoredFile = (directory: string, stack: string): ParsedStackFile =>

@@ -22,7 +22,7 @@ export function lateValues(value: unknown, path: readonly PropertyKey[]): readon
       label: z.core.toDotPath(path),
       message: `expected a plain value, got ${isOutput ? "an Output" : "a Promise"}; it decides which resources exist`,
       ...textFix(
-        "await it in 'export = async () => { … }', as in 'await reference.getOutputValue(name)' (docs/pulumi/components.md#outputs-as-arguments)",
+        "read it with 'config.require(key)'. With Pulumi alone, you can also await it (docs/pulumi/components.md#outputs-as-arguments)",
       ),
     },
   ];

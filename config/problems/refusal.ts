@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { messageOf } from "../../base/messageOf";
 import { hasEngine, isInline, ofRun } from "../../base/pulumi/run";
 import { RunError } from "../../base/pulumi/runError";
+import { handOver } from "../run/handOver";
 import { reportFact } from "../run/runFacts";
 import { wordedError } from "./wording";
 
@@ -23,13 +24,13 @@ function stopEngine(): void {
 }
 
 /**
- * Fails the run with the message of an error, whatever the program catches. Under mocks, it only throws.
+ * Fails the run with the message of an error, whatever the program catches. Under the mocks of a test, it only throws.
  *
  * @returns a promise that never settles
  */
 export function refuse(cause: unknown): Promise<never> {
   const error = wordedError(cause);
-  if (!hasEngine()) throw error;
+  if (!hasEngine() && handOver() === undefined) throw error;
   const { checks, errors } = run();
   const pending = new Promise<never>(() => undefined);
   if (errors.has(error)) return pending;

@@ -14,9 +14,11 @@ import { programFiles, projectContent } from "../../cli/backups/state/projectCon
 import { checksFor } from "../../cli/health/doctor";
 import { platformParts } from "../../cli/health/status/platformParts";
 import { ignoreOwnFiles } from "../../cli/stack/project/ignoredFiles";
-import { programOf, readStack } from "../../cli/stack/readStack";
+import { programOf, readStack, refuseOtherStacks } from "../../cli/stack/readStack";
 import { wordCommandForCode } from "../../config/problems/wording";
 import { inventoryOf } from "../../platform/backups/model/inventory";
+import { features } from "../../platform/features";
+import { parseSettings } from "../../platform/stackFile/stackSettings";
 import { exampleInput } from "../support/examples";
 import { linkPackages } from "../support/ownProject";
 import { runHybrid, fakeContext } from "../support/runHybrid";
@@ -72,6 +74,8 @@ it("reads the settings, the workers and the files of a program, and runs no appl
       helmValues: { cilium: { token: config.require("token") } },
     } });
     console.log("a line of the owner");
+    config.requireSecret("token").apply(() => writeFileSync("applied", ""));
+    config.requireSecretObject("token");
     new TalosNode("build-0", { cluster, node }).address.apply(() => writeFileSync("applied", ""));
     new Vault("demo-vault", { cluster });
     new pulumi.StackReference("me/other/prod").getOutput("unused");
@@ -91,6 +95,9 @@ it("reads the settings, the workers and the files of a program, and runs no appl
     ["email.txt", "index.ts", "nodes/worker.ts"].map((name) => path.join(directory, name)),
   );
   expect(readdirSync(directory)).not.toContain("applied");
+  expect(() => {
+    refuseOtherStacks(directory, "dev");
+  }).toThrow(/reads the stack me\/other\/prod, and this command runs offline/);
 
   write({ "email.txt": "you@example.org" });
   expect(readStack(directory, "dev").sections["certificates"]).toEqual({
@@ -145,6 +152,11 @@ it.each([
     /fails before it creates its HybridCluster: index\.ts: .*JSON/,
   ],
   [
+    "a missing import",
+    `require("./nodes");`,
+    /: index\.ts: Cannot find module '\.\/nodes'\. Fix: correct the import, or install its package$/,
+  ],
+  [
     "a setting that is encrypted",
     `new HybridCluster("a", { settings: { ...settings, certificates: { email: new pulumi.Config().require("email") } } });`,
     /settings\.certificates\.email: expected a value in clear, got the secret infra:email/,
@@ -152,6 +164,26 @@ it.each([
 ])("refuses a program with %s", (_what, program, reason) => {
   write({ "Pulumi.dev.yaml": "config:\n  infra:email: { secure: x }\n" });
   expect(() => read(program)).toThrow(reason);
+});
+
+it.each([
+  [
+    "awaits another stack before its last component",
+    `export = async () => {
+      const cluster = new HybridCluster("a", { settings });
+      await new pulumi.StackReference("me/network/prod").getOutputValue("cidr");
+      new Vault("a-vault", { cluster });
+    };`,
+    /^the program awaits another stack.* after its HybridCluster/,
+  ],
+  [
+    "a guard refuses",
+    `new HybridCluster("a", { settings: { ...settings, postgres: {} } });`,
+    /^The settings have 1 problem:\n {2}settings\.postgres: needs the feature/,
+  ],
+])("gives no settings for a program that %s", (_what, program, reason) => {
+  const { text } = read(program);
+  expect(() => parseSettings(text, "dev", undefined, directory, features)).toThrow(reason);
 });
 
 it("leaves the settings to the stack file if the program loads that, also through start.js", () => {
@@ -193,6 +225,11 @@ it("backs up what the program needs, and names what a backup would lack", async 
     "project/data/unused.txt": "",
     "project/charts/own/Chart.yaml": "name: own",
     "project/keys/token.txt": "",
+    "project/.env": "",
+    "project/node_modules/dotenv/index.js": 'require("node:fs").readFileSync(".env");',
+    "project/data/values.yaml": "a: 1",
+    "project/manifests/own.yaml": "",
+    "project/sdks/own/package.json": "{}",
     "shared.ts": 'export const name = "demo";',
     "project/index.ts": `${imports}
       import { readFileSync } from "node:fs";
@@ -201,15 +238,22 @@ it("backs up what the program needs, and names what a backup would lack", async 
       readFileSync("keys/token.txt");
       const certificates = { email: readFileSync("data/email.txt", "utf8") };
       new HybridCluster(name, { settings: { ...settings, certificates, backup: ${JSON.stringify(bucket)} } });
-      new k8s.helm.v4.Chart("own", { chart: "./charts/own" });`,
+      require("dotenv");
+      const valueYamlFiles = [new pulumi.asset.FileAsset("data/values.yaml")];
+      new k8s.helm.v4.Chart("own", { chart: "./charts/own", valueYamlFiles });
+      new k8s.yaml.v2.ConfigGroup("own", { files: ["manifests/*.yaml"] });`,
   });
   const context = fakeContext({ directory: path.join(directory, "project"), stack: "dev" });
   const { files } = projectContent(context.directory, programFiles(context.directory, "dev"));
   expect(Object.keys(files).toSorted()).toEqual([
+    ".env",
     "charts/own/Chart.yaml",
     "data/email.txt",
+    "data/values.yaml",
     "index.ts",
+    "manifests/own.yaml",
     "package.json",
+    "sdks/own/package.json",
     "src/types.ts",
   ]);
   const check = checksFor(context.settings).find(({ name }) => name === "program-files");
@@ -231,6 +275,11 @@ it("backs up what the program needs, and names what a backup would lack", async 
     ["state and project", false],
     ["etcd", true],
   ]);
+});
+
+it("omits unused sources from a full backup before a file of the program", () => {
+  write({ "web/a.js": "1234", "web/b.js": "1234", "charts/own/values.yaml": "12345678" });
+  expect(projectContent(directory, ["charts/own"], 12).omitted).toEqual(["web/a.js", "web/b.js"]);
 });
 
 it("keeps the credentials of an ordinary project out of Git, once", () => {

@@ -2,7 +2,7 @@ import { refuseSeveral } from "../../base/command/exitCodes";
 import { startLabProgram } from "../../base/lab/labProgram";
 import { requireLinux } from "../../base/lab/linux";
 import type { Invocation } from "../../stack/command";
-import { readStack } from "../../stack/readStack";
+import { readStack, refuseOtherStacks } from "../../stack/readStack";
 import { labStack, selectStack } from "../../stack/selectStack";
 
 interface Options {
@@ -17,6 +17,7 @@ export function labFile(directory: string, options: Omit<Options, "verbose">): s
   if (options.file !== undefined) return options.file;
   const stack = selectStack(directory, options.stack);
   readStack(directory, stack);
+  refuseOtherStacks(directory, stack);
   return stack === labStack ? undefined : `Pulumi.${stack}.yaml`;
 }
 

@@ -36,7 +36,7 @@ import { previewReport } from "../../deploy/preview/report";
 import { guardPlan } from "../../deploy/up/guard";
 import type { StackContext } from "../../stack/context";
 import { packOf } from "../../stack/project/kind";
-import { readStack } from "../../stack/readStack";
+import { readStack, refuseOtherStacks } from "../../stack/readStack";
 import type { Revision } from "./base/revision";
 import { type Base, baseVerdict, comparedEvents, framedReport } from "./base/verdict";
 import { checkBeforePreview } from "./checks";
@@ -228,6 +228,7 @@ export async function offlinePreview(
 ): Promise<number> {
   const { directory: root, stack, terminal } = context;
   const written = readStack(root, stack).text;
+  if (revision === undefined) refuseOtherStacks(root, stack);
   // The preview itself gets a copy with dummies, in which all values are written anew.
   checkWithEngine(stack, written);
   const text = decryptSettings(root, stack, written, features);

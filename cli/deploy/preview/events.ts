@@ -232,13 +232,13 @@ const { compare } = new Intl.Collator("en", { numeric: true });
 const sortedBy = <Item>(items: readonly Item[], textOf: (item: Item) => string): readonly Item[] =>
   items.toSorted((first, second) => compare(textOf(first), textOf(second)));
 
+/** Of the standard error of a program. */
+const shownLines = 20;
+
 /**
  * @param log event log of the engine: one JSON object a line
  * @param facts those of the same run
  */
-
-/** Of the standard error of a program. */
-const shownLines = 20;
 export function readEvents(log: string, facts: readonly RunFact[] = []): PreviewEvents {
   const events = log
     .split("\n")

@@ -14,3 +14,6 @@ export interface ProgramAnswer extends HandOver {
 
 /** Precedes the answer, because the program can print to the same stream. */
 export const answerMark = "\n\0hybrid\0";
+
+/** Finds the text that a program gets in place of an encrypted value. Its group is the key. */
+export const encryptedValue = /<encrypted (\S+?)>/g;

@@ -14,9 +14,6 @@ import { readYaml } from "../../base/files/yamlFile";
 import { projectFile } from "../project/pulumiFiles";
 import { answerMark, type ProgramAnswer } from "./answer";
 
-/** Finds the text that a program gets in place of an encrypted value. Its group is the key. */
-export const encryptedValue = /<encrypted (\S+?)>/g;
-
 function yamlAt(file: string): Json | undefined {
   const bytes = tryRead(file);
   return bytes && (readYaml(bytes).value as Json);
@@ -96,9 +93,9 @@ export function askProgram(
   );
   const [, printed] = stdout.split(answerMark);
   if (printed === undefined) {
-    throw new StackFileError(
-      `${path.relative(directory, entry)}: ended with exit code ${code} before it had stated its settings\n${stderr.trim()}`.trim(),
-    );
+    const ended = `${path.relative(directory, entry)}: ended with exit code ${code} before it had stated its settings\n`;
+    // The loader explains a syntax error itself.
+    throw new StackFileError(`${stderr.includes(". Fix: ") ? "" : ended}${stderr}`.trim());
   }
   const answer = JSON.parse(printed) as ProgramAnswer;
   answers.set(request, { answer, digest: digestOf(answer.files) });
