@@ -5,7 +5,7 @@ import type { Settings } from "../../config/sections/settings";
 import { placementOf } from "../../config/model/nodes/placement";
 import { resourceHook } from "../shared/run/hooks";
 import { ClusterProvider } from "../shared/kubernetes/clusterProvider";
-import type { InCluster } from "../hybridCluster/inCluster";
+import { admissionPoliciesOf, type InCluster } from "../hybridCluster/inCluster";
 import { installChart } from "../shared/helm/charts";
 import { createRecipient } from "../shared/uploads/sealBackup";
 import { dnsBackupSpec } from "./backupJob";
@@ -76,7 +76,10 @@ export function installMariaDbOperator(
   const namespace = new k8s.core.v1.Namespace(
     `${name}-mariadb-operator`,
     { metadata: { name: charts.mariaDbOperator.namespace } },
-    { parent, dependsOn: [...cluster.network.podNetwork, ...dependsOn] },
+    {
+      parent,
+      dependsOn: [...cluster.network.podNetwork, ...admissionPoliciesOf(cluster), ...dependsOn],
+    },
   );
   // `retainOnDelete`, because deleting the CRDs deletes every database.
   const crds = installChart(

@@ -59,8 +59,12 @@ export const dependenciesOf = ({
   dependsOn = [],
 }: InCluster): readonly pulumi.Resource[] => [...cluster.platform, ...dependsOn];
 
-/** The same for a component with an operator. Admission checks the operator's objects until its policies skip them. */
+/** What each operator waits for. Admission checks the operator's objects until its policies skip them. */
+export const admissionPoliciesOf = ({ settings }: HybridCluster): readonly pulumi.Resource[] =>
+  compositionOf(settings).prerequisites?.() ?? [];
+
+/** What the resources of a component with an operator wait for. */
 export const dependenciesOfOperator = (args: InCluster): readonly pulumi.Resource[] => [
   ...dependenciesOf(args),
-  ...(compositionOf(args.cluster.settings).prerequisites?.() ?? []),
+  ...admissionPoliciesOf(args.cluster),
 ];

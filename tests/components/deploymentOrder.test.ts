@@ -134,6 +134,35 @@ function longestChainOfWaits(resources: readonly Rendered[]): readonly string[] 
   return longestOf([...chains.values()]);
 }
 
+/** @param shortId the kind, and the name without that of the cluster */
+function resourceOf(resources: readonly Rendered[], shortId: string): Rendered {
+  const suffix = `:${shortId.replace(" ", "::hybrid-")}`;
+  const found = resources.find((resource) => idOf(resource).endsWith(suffix));
+  if (found === undefined) throw new RangeError(`expected the resource ${shortId}`);
+  return found;
+}
+
+/** The ids of all resources that one waits for. */
+function earlierThan(resources: readonly Rendered[], shortId: string): ReadonlySet<string> {
+  const byId = new Map(resources.map((resource) => [idOf(resource), resource]));
+  const ids = new Set(resourceOf(resources, shortId).dependsOn);
+  for (const id of ids) for (const next of byId.get(id)?.dependsOn ?? []) ids.add(next);
+  return ids;
+}
+
+it("updates mariadb-operator after the policies of admission that skip its objects", async () => {
+  const text = completeText("hybrid").replace(/^config:\n/m, "$&  hybrid:admission: {}\n");
+  const resources = await renderStack(text, hybridStack);
+  const policies = resources.filter(
+    ({ type, name }) =>
+      type.endsWith(":ValidatingAdmissionPolicy") && name.startsWith("hybrid-admission-"),
+  );
+  expect(policies).not.toEqual([]);
+  expect([...earlierThan(resources, "Release dns-mariadb-operator")]).toEqual(
+    expect.arrayContaining(policies.map(idOf)),
+  );
+});
+
 describe("the waits of a first deployment", () => {
   let complete: readonly Rendered[];
   beforeAll(async () => {
@@ -149,20 +178,8 @@ describe("the waits of a first deployment", () => {
     expect(longestChainOfWaits(complete)).toHaveLength(24);
   });
 
-  /** @param shortId the kind, and the name without that of the cluster */
-  function resourceOf(shortId: string): Rendered {
-    const suffix = `:${shortId.replace(" ", "::hybrid-")}`;
-    const found = complete.find((resource) => idOf(resource).endsWith(suffix));
-    if (found === undefined) throw new RangeError(`expected the resource ${shortId}`);
-    return found;
-  }
-
-  function follows(later: string, earlier: string): boolean {
-    const byId = new Map(complete.map((resource) => [idOf(resource), resource]));
-    const ids = new Set(resourceOf(later).dependsOn);
-    for (const id of ids) for (const next of byId.get(id)?.dependsOn ?? []) ids.add(next);
-    return ids.has(idOf(resourceOf(earlier)));
-  }
+  const follows = (later: string, earlier: string): boolean =>
+    earlierThan(complete, later).has(idOf(resourceOf(complete, earlier)));
 
   const monitoring = (name: string): string => `Deployment monitoring-monitoring/${name}`;
   const prometheus = "Prometheus monitoring-monitoring/hybrid";
