@@ -1,7 +1,8 @@
 variables:
   STACK: main
 
-preview:
+# GitLab merges included jobs of one name. A job with secrets must not get this cache, so keep the name unique.
+offline-preview:
   image: node:26-bookworm
   # A runner of gitlab.com. Never run the code of a fork on a runner that reaches your cluster.
   tags: [saas-linux-small-amd64]

@@ -89,6 +89,11 @@ describe("in GitLab", () => {
     expect(job["cache"]).toEqual([]);
   });
 
+  it("no two files have a job of one name, which `include` would merge", () => {
+    const names = jobs.map(({ title }) => title.split(": ")[1]);
+    expect(names).toEqual([...new Set(names)]);
+  });
+
   it.each(jobs.filter((job) => !hasSecrets(job)))("$title caches what it installs", ({ job }) => {
     expect(job["cache"]).toMatchObject({
       key: { files: ["package-lock.json"] },

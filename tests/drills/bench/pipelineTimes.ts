@@ -167,7 +167,7 @@ async function measure(
   await createRepository(at("released"), releaseCommit);
   checkOutRelease(root, at("sources"), releaseCommit);
   const github = githubSteps("github-offline.yml", "pull_request", {});
-  const gitlab = gitlabSteps("gitlab-offline.yml", "preview", {
+  const gitlab = gitlabSteps("gitlab-offline.yml", "offline-preview", {
     CI_MERGE_REQUEST_DIFF_BASE_SHA: base,
   });
   const released = githubSteps(at("sources/docs/pulumi/ci/github-offline.yml"), "pull_request", {});
@@ -185,7 +185,7 @@ async function measure(
   await shell(`${restore(at("github.tar"))} node_modules`);
   fillCache(path.join(runner.checkout, ".tools", "cache"));
   await runSteps(shell, gitlab);
-  const gitlabJob = objectAt(readPipeline("gitlab-offline.yml"), "preview");
+  const gitlabJob = objectAt(readPipeline("gitlab-offline.yml"), "offline-preview");
   await shell(save(at("gitlab.tar"), cachedPaths(gitlabJob)));
   await runWarm(runner, at("current"), at("gitlab.tar"), gitlab);
 

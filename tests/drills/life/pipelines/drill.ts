@@ -131,7 +131,7 @@ async function jobs(context: DrillContext, api: string, notes: readonly string[]
   for (const [name, start] of Object.entries({
     "GitHub: offline preview": () => github("offline", "pull_request"),
     "GitHub: a fork": () => runner.run(githubSteps("github-online.yml", "fork", {})),
-    "GitLab: offline preview": () => gitlab("offline", "preview", {}),
+    "GitLab: offline preview": () => gitlab("offline", "offline-preview", {}),
     "GitLab: a fork": () => gitlab("online", "fork", {}),
   })) {
     await job(name, start, 0, /EUR|€/);
