@@ -35,14 +35,18 @@ describe("the copy of a revision", () => {
   const lockFile = (hybrid: string, other: string): string =>
     JSON.stringify({ packages: { "node_modules/hybrid": { version: hybrid }, other } });
 
-  async function copyAfter(lockOfChange: string) {
-    replaceFile(at("work", "package-lock.json"), lockFile("1.0.0", "1.0.0"));
-    replaceFile(at("work", "zone.txt"), "base");
-    replaceFile(at("work", ".gitattributes"), "zone.txt export-ignore\n");
+  async function commitAll(): Promise<void> {
     const git = "git -c user.name=a -c user.email=a@example.org -c commit.gpgsign=false";
     await outputOf("sh", ["-c", `git init && git add . && ${git} commit -nm base`], {
       cwd: at("work"),
     });
+  }
+
+  async function copyAfter(lockOfChange: string) {
+    replaceFile(at("work", "package-lock.json"), lockFile("1.0.0", "1.0.0"));
+    replaceFile(at("work", "zone.txt"), "base");
+    replaceFile(at("work", ".gitattributes"), "zone.txt export-ignore\n");
+    await commitAll();
     replaceFile(at("work", "package-lock.json"), lockOfChange);
     replaceFile(at("work", "zone.txt"), "change");
     replaceFile(at("work", "node_modules", "installed"), "");
@@ -62,6 +66,30 @@ describe("the copy of a revision", () => {
     ["packages", lockFile("1.0.0", "2.0.0")],
   ])("notes an update of %s", async (expected, lock) => {
     expect((await copyAfter(lock)).updated).toBe(expected);
+  });
+
+  it.each([
+    ["packages", "settings/index.js"],
+    ["packages", "package-lock.json"],
+    [undefined, "infra/index.js"],
+    [undefined, "docs/index.js"],
+  ])("in a workspace, notes an update of %s after an edit of %s", async (expected, edited) => {
+    for (const name of [
+      "settings/index.js",
+      "infra/index.js",
+      "docs/index.js",
+      "package-lock.json",
+    ])
+      replaceFile(at("work", name), "{}");
+    await commitAll();
+    mkdirSync(at("work", "node_modules", "@own"), { recursive: true });
+    for (const name of ["settings", "infra"])
+      symlinkSync(`../../${name}`, at("work", "node_modules", "@own", name));
+    replaceFile(at("work", edited), "[]");
+    mkdirSync(at("copy"));
+    const ofMember = { ...context(), directory: at("work", "infra") };
+    const { updated } = await checkOut(ofMember, await findRevision(ofMember, "HEAD"), at("copy"));
+    expect(updated).toBe(expected);
   });
 
   it("needs a repository", async () => {

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
+import { existsSync, globSync, mkdirSync, readFileSync, realpathSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { tryParseJson, valueAt } from "../../../../base/json";
@@ -90,12 +90,35 @@ function pinOfHybrid(project: string): readonly unknown[] {
   ];
 }
 
+/**
+ * The paths in the repository that decide which packages the program loads: the lock files, and the folders to which
+ * a `node_modules` links, as that of a workspace does. The base runs with those of the work tree.
+ */
+function packageSources({ repository, prefix }: Revision): readonly string[] {
+  const parts = prefix.split("/");
+  const parents = parts.map((_, depth) => path.join(...parts.slice(0, depth)));
+  const folders = [...parents, `${prefix}custom`];
+  const lockFiles = folders.flatMap((folder) =>
+    ["package-lock.json", "yarn.lock", "pnpm-lock.yaml"].map((name) => path.join(folder, name)),
+  );
+  const linked = folders
+    .map((folder) => path.join(repository, folder, "node_modules"))
+    .flatMap((cwd) => globSync(["*", "@*/*"], { cwd }).map((name) => path.join(cwd, name)))
+    .filter((file) => existsSync(file))
+    .map((file) => path.relative(repository, realpathSync.native(file)) || ".")
+    .filter(
+      (folder) => !/^\.\.(\/|$)|(^|\/)node_modules\//.test(folder) && !folders.includes(folder),
+    );
+  return [...lockFiles, ...linked];
+}
+
 /** Copies the files of a revision into an empty folder. Git gets an index of its own there. */
 export async function checkOut(
   { directory, run, interruption }: Context,
-  { commit, repository, prefix }: Revision,
+  revision: Revision,
   folder: string,
 ): Promise<Checkout> {
+  const { commit, repository, prefix } = revision;
   const git = async (args: readonly string[], input?: string): Promise<string> => {
     const { code, stdout, stderr } = await run("git", [...passiveGit.args, ...args], {
       cwd: repository,
@@ -110,7 +133,7 @@ export async function checkOut(
     );
   };
   const differs = async (names: readonly string[]): Promise<boolean> => {
-    const paths = names.map((name) => `:(literal)${prefix}${name}`);
+    const paths = names.map((name) => `:(literal)${name}`);
     return (await git(["diff", "--no-ext-diff", "--shortstat", "--", ...paths])) !== "";
   };
   const isClone = directory === packageDirectory;
@@ -132,14 +155,9 @@ export async function checkOut(
     link(path.join(repository, name), path.join(tree, name));
 
   const updatesHybrid = isClone
-    ? await differs(ownCode)
+    ? await differs(ownCode.map((name) => prefix + name))
     : !isDeepStrictEqual(pinOfHybrid(project), pinOfHybrid(directory));
   if (updatesHybrid) return { tree, project, updated: "hybrid" };
-  const lockFiles = [
-    "package-lock.json",
-    "custom/package-lock.json",
-    "yarn.lock",
-    "pnpm-lock.yaml",
-  ];
-  return { tree, project, updated: (await differs(lockFiles)) ? "packages" : undefined };
+  const updatesPackages = await differs(packageSources(revision));
+  return { tree, project, updated: updatesPackages ? "packages" : undefined };
 }

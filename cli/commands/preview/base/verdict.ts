@@ -66,7 +66,8 @@ export function comparedEvents(
 const updateTexts = {
   hybrid:
     "hybrid itself, which this change updates. Both sides ran with the new release, so its new charts, images and defaults are missing here. 'hybrid preview --live' shows them",
-  packages: "the packages that this change updates. Both sides ran with the installed ones",
+  packages:
+    "the packages that this change updates, or edits in a workspace. Both sides ran with the installed ones",
 } as const;
 
 function resourceLines(before: readonly RunFact[], after: readonly RunFact[]): readonly string[] {
