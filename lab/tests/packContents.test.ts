@@ -396,7 +396,7 @@ describe("what cannot be rendered", () => {
     );
     const { terminal, interruption } = fakeContext();
     using installer = await serveRenderers({ prepare, terminal, interruption });
-    setUp({ PATH: bin, [installerVariable]: String(installer.port) });
+    setUp({ PATH: bin, [installerVariable]: installer.address });
 
     expect(await doubtsOn(release({ chart: notes }))).toBe("");
     expect(prepare.mock.calls).toEqual([[{ tools: ["helm"] }]]);

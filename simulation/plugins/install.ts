@@ -42,15 +42,15 @@ export function installPlugin(home: string, name: PluginName, command: readonly 
   writePlugin(home, name, [execLine(command)]);
 }
 
-/** Environment variable of an engine, with the port of `hostPlugins`. */
-export const pluginHostVariable = "HYBRID_PLUGIN_HOST_PORT";
+/** Environment variable of an engine, with the address of `hostPlugins`. */
+export const pluginHostVariable = "HYBRID_PLUGIN_HOST";
 
 /** Asks the host for a provider, and prints its port. Without a host, or without Bash, the script goes on. */
 function hostLine(args: readonly string[]): string {
-  const port = `$${pluginHostVariable}`;
-  const request = `exec <>/dev/tcp/127.0.0.1/${port} && printf '%s\\n' "$0" >&0 && exec cat`;
+  const [address, port] = [`$${pluginHostVariable}`, `\${${pluginHostVariable}%%:*}`];
+  const request = `exec <>/dev/tcp/127.0.0.1/${port} && printf '%s %s\\n' "${address}" "$0" >&0 && exec cat`;
   const command = execLine(["bash", "-c", request, JSON.stringify(args)]);
-  return `[ -n "${port}" ] && command -v bash >/dev/null && ${command}`;
+  return `[ -n "${address}" ] && command -v bash >/dev/null && ${command}`;
 }
 
 export interface Installation {

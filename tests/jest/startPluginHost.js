@@ -11,7 +11,7 @@ module.exports = async () => {
   const [ports] = await Promise.race([once(host, "message"), ended]);
   if (host.exitCode !== null)
     throw new Error("tests/support/pluginHost.ts has ended. Fix: see above");
-  [process.env.TEST_PLUGIN_HOST_PORT, process.env.TEST_TRANSIT_PORT] = ports;
+  [process.env.TEST_PLUGIN_HOST, process.env.TEST_TRANSIT_PORT] = ports;
   globalThis.stopPluginHost = () => {
     host.kill();
     return ended;

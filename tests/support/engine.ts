@@ -82,8 +82,8 @@ function fixtureDirectory(fixture: string): ProgramDirectory {
   };
 }
 
-/** Only Jest's project `engine` has the ports of `pluginHost.ts`. */
-const pluginHostPort = process.env["TEST_PLUGIN_HOST_PORT"];
+/** Only Jest's project `engine` has the addresses of `pluginHost.ts`. */
+const pluginHost = process.env["TEST_PLUGIN_HOST"];
 const transitPort = process.env["TEST_TRANSIT_PORT"];
 
 /** A program on the real engine, with stand-in providers and a state of its own. */
@@ -100,7 +100,7 @@ export class EngineProject {
     this.#env = {
       ...offlineEnvironment(root, { home, state: this.stateDirectory }, process.env),
       ...(transitPort !== undefined && transitVariables(transitPort)),
-      [pluginHostVariable]: pluginHostPort,
+      [pluginHostVariable]: pluginHost,
       NO_COLOR: "1",
     };
     mkdirSync(this.#programDirectory);

@@ -11,8 +11,8 @@ async function serveTransit(): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-void Promise.all([hostPlugins("/"), serveTransit()]).then(([{ port }, transitPort]) =>
-  process.send?.([port, transitPort]),
+void Promise.all([hostPlugins(), serveTransit()]).then(([{ address }, transitPort]) =>
+  process.send?.([address, transitPort]),
 );
 
 process.on("disconnect", () => process.exit(0));

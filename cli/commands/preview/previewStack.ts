@@ -104,7 +104,7 @@ async function runPreview(
     ...options,
   ];
   using installer = await serveRenderers(context);
-  const env = { ...givenEnv, [installerVariable]: String(installer.port) };
+  const env = { ...givenEnv, [installerVariable]: installer.address };
   const engine = pulumi.with({ env, interrupts: "program" });
   if (options.some((option) => outputOptions.includes(option)))
     return (await engine.with({ stdio: ["ignore", "inherit", "inherit"] }).run(command)).code;
@@ -245,11 +245,11 @@ export async function offlinePreview(
     provideSnapshot(world, text);
   });
   world.close();
-  using plugins = await hostPlugins(work);
+  using plugins = await hostPlugins();
   const env = {
     ...offlineEnvironment(root, directories, process.env),
     [offlinePreviewVariable]: offlineRuns.empty,
-    [pluginHostVariable]: String(plugins.port),
+    [pluginHostVariable]: plugins.address,
   };
 
   const configFile = path.join(work, `${stack}.config.yaml`);

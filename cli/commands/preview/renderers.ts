@@ -9,7 +9,7 @@ const renderers = ["helm", "kubectl"] as const;
 
 /**
  * Installs each program that the pack misses during a preview, while the pack waits. After a failure, the pack
- * reports what it could not render. The pack gets the port in `installerVariable`.
+ * reports what it could not render. The pack gets the address in `installerVariable`.
  */
 export function serveRenderers({
   prepare,

@@ -190,10 +190,10 @@ export function withBase<T>(
   return withTemporaryFolder("base", async (temporary) => {
     const folder = realpathSync(temporary);
     const directories = { home: path.join(folder, "home"), state: path.join(folder, "state") };
-    using plugins = await hostPlugins(folder);
+    using plugins = await hostPlugins();
     const env = {
       ...offlineEnvironment(context.directory, directories, process.env),
-      [pluginHostVariable]: String(plugins.port),
+      [pluginHostVariable]: plugins.address,
     };
     const place = { folder, env, state: directories.state, world: installPlugins(directories) };
     const base = await new Progress({ screen: context.terminal.streams.stderr }).phase(
