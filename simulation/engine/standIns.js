@@ -28,8 +28,10 @@ function reportNotCompared(type, name, what) {
 /** The simulated plugin reads no file of a chart. */
 function hasOwnChart(request) {
   if (request.getType() !== "kubernetes:helm.sh/v3:Release") return false;
-  const chart = request.getObject().getFieldsMap().get("chart")?.getStringValue() ?? "";
-  return /^[./]|^custom\//.test(chart) && !chart.startsWith("./.tools/") && existsSync(chart);
+  const inputs = request.getObject().getFieldsMap();
+  const chart = inputs.get("chart")?.getStringValue() ?? "";
+  const hasRepository = inputs.get("repositoryOpts")?.getStructValue()?.getFieldsMap().has("repo");
+  return !hasRepository && !chart.startsWith("./.tools/") && existsSync(chart);
 }
 
 function makeStandIn(request) {

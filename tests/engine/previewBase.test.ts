@@ -61,6 +61,7 @@ export default function ({ inCluster }) {
   const paths = new k8s.core.v1.ConfigMap("paths", { metadata: metadata("paths"), data: { here: __dirname } }, { ...elsewhere, hooks: { afterCreate } });
   const host = bucket.endpoint.apply((endpoint) => endpoint.split(":")[0]);
   new k8s.core.v1.ConfigMap("lookups", { metadata: metadata("lookups"), data: { cidr, host } }, inCluster);
+  new k8s.helm.v3.Release("web", { chart: "charts/web", name: "web", namespace: "default" }, inCluster);
   if (!pulumi.runtime.isDryRun()) writeFileSync(trace, "update");
   ${effects}
 }
@@ -138,6 +139,7 @@ beforeAll(async () => {
   await commit("deployed", {
     "Pulumi.prod.yaml": stackFile(10, "v1:first"),
     "custom/index.ts": ownCode(url, effects),
+    "charts/web/Chart.yaml": "{ apiVersion: v2, name: web, version: 1.0.0 }",
   });
   await commit("broken", { "custom/index.ts": 'export default () => { throw Error("typo"); };' });
   const worker = `    - { name: vps-1, site: vps, role: worker, serverType: cx33, orderedOn: "2026-01-03" }\n`;
@@ -171,13 +173,14 @@ it("shows the change, and beside it an empty stack for a base that does not load
       text
         .split("Not compared")[1]
         ?.match(/(?<=^ +)\S.*/gm)
-        ?.slice(0, 6),
+        ?.slice(0, 7),
     ).toEqual([
       "the encrypted value of hybrid:hcloudToken",
       "other:index:Bucket  photos",
       "pulumi-nodejs:dynamic:Resource  webhook",
       "pulumi:providers:other  account",
       "pulumi:pulumi:StackReference  organization/network/prod",
+      "the objects of kubernetes:helm.sh/v3:Release  web",
       "each input that uses their outputs",
     ]);
   }
