@@ -153,7 +153,7 @@ export function completeCluster(
   const [backupFolder, afterChecks] = upgrade
     ? [undefined, {}]
     : guardFolder(name, inputs, settings);
-  warnOfArguments(inputs.settings, settings, upgrade);
+  warnOfArguments(inputs.settings, settings, inputs.upgrade);
 
   // The resources beside the cluster.
   const providers = withoutProvider.map(({ site }) => providerAt(site, settings, tokens));
