@@ -15,8 +15,12 @@ export const ownPackage = { name: "dayjs", version: "1.11.0" } as const;
 
 type Release = "former" | "current";
 
-/** Packs a release, and installs it into the folder of its name. It needs npm's registry. */
-export async function packAndInstall(directory: string, release: Release): Promise<void> {
+/** Packs a release, and installs it into the folder of its name. It needs npm's registry. @param others further packages */
+export async function packAndInstall(
+  directory: string,
+  release: Release,
+  others: readonly string[] = [],
+): Promise<void> {
   const [cwd, sources] = [
     path.join(directory, release),
     path.join(directory, `${release}-sources`),
@@ -31,7 +35,7 @@ export async function packAndInstall(directory: string, release: Release): Promi
     "devDependencies",
     "@pulumi/pulumi",
   );
-  const own = release === "former" ? [`${ownPackage.name}@${ownPackage.version}`] : [];
+  const own = release === "former" ? [`${ownPackage.name}@${ownPackage.version}`] : others;
   // Without its URL in the lock file, npm does not find a package in the cache.
   const install = "install --prefix . --ignore-scripts --no-omit-lockfile-registry-resolved".split(
     " ",
