@@ -11,6 +11,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { root } from "../../base/root";
 import { programFiles, projectContent } from "../../cli/backups/state/projectContent";
+import { labFile } from "../../cli/commands/lab/run";
 import { checksFor } from "../../cli/health/doctor";
 import { platformParts } from "../../cli/health/status/platformParts";
 import { ignoreOwnFiles } from "../../cli/stack/project/ignoredFiles";
@@ -184,6 +185,14 @@ it.each([
 ])("gives no settings for a program that %s", (_what, program, reason) => {
   const { text } = read(program);
   expect(() => parseSettings(text, "dev", undefined, directory, features)).toThrow(reason);
+});
+
+it("refuses a lab whose settings Pulumi cannot pass to the program", () => {
+  read(`const helmValues = { cilium: { text: "x".repeat(140_000) } };
+    new HybridCluster("a", { settings: { ...settings, helmValues } });`);
+  expect(() => labFile(directory, { stack: "dev", file: undefined })).toThrow(
+    /^settings: expected at most 131,057 bytes in the lab, got 140,/,
+  );
 });
 
 it("leaves the settings to the stack file if the program loads that, also through start.js", () => {

@@ -1,3 +1,10 @@
+import { FixableError } from "../../../base/fixableError";
+import { formatCount } from "../../../config/file/yamlLimits";
+import {
+  configBytes,
+  configSizeFix,
+  maximumConfigBytes,
+} from "../../../platform/stackFile/configSize";
 import { refuseSeveral } from "../../base/command/exitCodes";
 import { startLabProgram } from "../../base/lab/labProgram";
 import { requireLinux } from "../../base/lab/linux";
@@ -16,7 +23,14 @@ export function labFile(directory: string, options: Omit<Options, "verbose">): s
   refuseSeveral({ file: options.file, stack: options.stack });
   if (options.file !== undefined) return options.file;
   const stack = selectStack(directory, options.stack);
-  readStack(directory, stack);
+  const bytes = configBytes(readStack(directory, stack).config);
+  // Only a program can be larger. The lab hands its settings back in the configuration.
+  if (bytes > maximumConfigBytes) {
+    throw new FixableError(
+      `settings: expected at most ${formatCount(maximumConfigBytes)} bytes in the lab, got ${formatCount(bytes)}`,
+      configSizeFix,
+    );
+  }
   refuseOtherStacks(directory, stack);
   return stack === labStack ? undefined : `Pulumi.${stack}.yaml`;
 }
