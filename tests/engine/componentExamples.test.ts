@@ -104,7 +104,7 @@ const settings = ${settings};\n`;
   const block = pageBlock("docs/pulumi/components.md", "ts title=platform.ts");
   const { code, findings, urns } = await preview(head + block, {}, givenSecrets());
   expect([code, findings]).toEqual([0, null]);
-  for (const part of ["hybrid:feature:postgres", "demo-app-gitea", "hybrid:backup:"])
+  for (const part of ["hybrid:feature:postgres", "demo-app-shop", "hybrid:backup:"])
     expect(urns).toContainEqual(expect.stringContaining(part));
 });
 

@@ -73,7 +73,7 @@ it.each<[string, OwnProgram, RegExp]>([
       settings: { ...settings, cluster: { ...settings.cluster, kubernetesVersion: "v1.35.0" } },
       hasParent: true,
     },
-    /settings\.cluster\.kubernetesVersion: .*got "v1\.35\.0".*Fix: hybrid upgrade --stack prod/,
+    /settings\.cluster\.kubernetesVersion: .*got "v1\.35\.0".*Fix: set settings\.cluster\.kubernetesVersion to/,
   ],
   [
     "to invalid settings that the program catches",

@@ -1,6 +1,7 @@
 import { FixableError } from "../../../base/fixableError";
 import { messageOf } from "../../../base/messageOf";
 import { nearest } from "../../../base/nearest";
+import { shellWord } from "../../../base/shell";
 import { replaceVariable } from "../../../config/run/replaceRun";
 import { settingsPlace } from "../../../config/problems/wording";
 import type { NodeContext } from "../../deploy/nodes/context";
@@ -19,6 +20,7 @@ import { requireTalosctl } from "../../deploy/nodes/talosctlVersion";
 import type { DeployedNode } from "../../stack/cluster/fromState";
 import { databaseRisks, requireDumps } from "../../stack/cluster/lostDatabases";
 import { extended } from "../../stack/context";
+import { packOf } from "../../stack/project/kind";
 import { namedVersions } from "../../stack/state/clusterVersions";
 import { migrateState } from "../../stack/state/migrateState";
 import { rejectedTokens } from "../../stack/vendors/rejectedToken";
@@ -168,7 +170,7 @@ export async function replaceNode(
   }
   if (options.deleteData) {
     context.progress.say(
-      `To create deleted claims again: pulumi up --stack ${context.stack} --policy-pack policies --refresh`,
+      `To create deleted claims again: pulumi up --stack ${context.stack} --policy-pack ${shellWord(packOf(context.directory))} --refresh`,
     );
   }
 }

@@ -1,3 +1,4 @@
+import { worded } from "../../../config/problems/wording";
 import { table } from "../../base/terminal/table";
 import { reportJson } from "../../base/terminal/printable";
 import { type CheckResult, exitCode } from "./runChecks";
@@ -19,7 +20,8 @@ export function resultLines(
   const rows = results.map(({ check, subject, outcome, seen }) => [
     outcomes[outcome],
     check,
-    subject,
+    // Here, because the words of code are longer, and the columns must stay in line.
+    worded(subject),
     seen,
   ]);
   const lines = table(rows).split("\n");

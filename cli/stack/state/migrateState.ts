@@ -25,7 +25,7 @@ export function migrationNotes({ deployment }: ExportedState): readonly string[]
 const inUse = (stack: string, sign: string): Error =>
   new FixableError(
     `${stack}: the state is not migrated, because ${sign}`,
-    `wait until the other run ends, and repeat the command. If that run was killed, first run 'hybrid recover --stack ${stack}'; with settings in code, 'pulumi cancel' and 'pulumi refresh'`,
+    `wait until the other run ends, and repeat the command. If that run was killed, first run 'hybrid recover --stack ${stack}'`,
   );
 
 /** @returns the path of the copy, in the project */
