@@ -10,7 +10,7 @@ import { linkPackages } from "../support/ownProject";
 import { readmeBlock, readmeStackFile } from "../support/readme";
 
 const pack = path.join(root, "policies");
-const ofMain = readmeBlock("ts");
+const ofMain = readmeBlock("ts title=index.ts");
 const [removed = "", added = ""] = readmeBlock("diff")
   .split("\n")
   .map((line) => line.slice(1));
@@ -48,10 +48,11 @@ it("the README's line for Pulumi orders nothing for the program of the branch", 
       "node_modules/hybrid/policies",
       shellWord(pack),
     );
-    const variables = { PULUMI_STACK: "dev", PULUMI_SKIP_CONFIRMATIONS: "true" };
+    const variables = { PULUMI_SKIP_CONFIRMATIONS: "true" };
+    const before = project.existingAt("hcloud");
     const { code, stdout } = await project.shell(line, variables);
     expect(stdout).toMatch(/\[mandatory\].*monthly-cost-is-within-budget/);
-    expect([code === 0, project.existingAt("hcloud")]).toEqual([false, []]);
+    expect([code === 0, project.existingAt("hcloud")]).toEqual([false, before]);
   } finally {
     project.dispose();
   }
