@@ -192,14 +192,14 @@ async function checkApps(settings: Settings, refusesOnlyData = false): Promise<v
  */
 export function guardApps(settings: Settings, beforeChanges?: () => Promise<void>): void {
   const declarations = declarationsOf(settings);
-  const checked = checkApps(settings).then(beforeChanges);
-  declarations.accepted = checked.catch(refuse);
+  const accepted = checkApps(settings).then(beforeChanges).catch(refuse);
+  declarations.accepted = accepted;
   // Asynchronous code can await a resource, so then only the applications wait.
-  void guardRun(
-    Promise.resolve(declarations).then(({ ownCode }) =>
-      ownCode instanceof Promise ? undefined : checked,
-    ),
+  const ofRun = Promise.resolve(declarations).then(({ ownCode }) =>
+    ownCode instanceof Promise ? undefined : accepted,
   );
+  // Under mocks, a refusal rejects `accepted`, whose readers report it.
+  guardRun(ofRun).catch(() => undefined);
 }
 
 /** Guards the data of a cluster's applications, unless the program calls `guardApps`. */

@@ -114,15 +114,14 @@ describe("a node with 'machine'", () => {
   });
 
   it("binds an application with volumes, and the failure impact names it", () => {
-    const impact = failureImpactSummary(
-      settingsOf({
-        ...mixed,
-        apps: [
-          { ...wiki, node: "home-0" },
-          { use: "registry", hostname: "registry.example.org", node: "home-0" },
-        ],
-      }),
-    );
+    const settings = settingsOf({
+      ...mixed,
+      apps: [
+        { ...wiki, node: "home-0" },
+        { use: "registry", hostname: "registry.example.org", node: "home-0" },
+      ],
+    });
+    const impact = failureImpactSummary(settings, appsIn(settings));
     expect(impact["home-0"]).toContain("DOWN with the volumes on it: wiki, registry");
     expect(impact["vm-0"]).not.toContain("wiki");
   });

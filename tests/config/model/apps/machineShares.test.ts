@@ -135,7 +135,7 @@ it("runs an application and keeps its volumes on the node of its share, and it f
     ["home-1", undefined],
     ["home-1", "home-1"],
   ]);
-  const impact = failureImpactSummary(settings);
+  const impact = failureImpactSummary(settings, appsIn(settings));
   expect(impact["home-1"]).toContain("on it: reader, writer");
   expect(impact["home-0"]).not.toContain("reader");
 });
