@@ -54,7 +54,6 @@ export function servePack(features: Features, directory?: string): void {
   const initial: PolicyPackConfig = {};
   onStackConfiguration((given, stack, { organization, isUpdate }) => {
     const config = asDeployed(given);
-    const hasStackFile = "hybrid:nodes" in config;
     // A backend without organizations reports this name.
     const prefix = ["", "organization"].includes(organization) ? "" : `${organization}/`;
     const file = writtenFile(stack, features);
@@ -68,13 +67,12 @@ export function servePack(features: Features, directory?: string): void {
     });
     const enabled = declaredFeatures(config, features);
     setEnabledFeatures(enabled, features);
-    // The features of settings in code are known only when their cluster registers.
     const rules = rulesWith(
-      (hasStackFile ? [...enabled.keys()] : Object.keys(features)).flatMap(
+      [...enabled.keys()].flatMap(
         (key) => (featureFile(key, "rules", directory) as Policies | undefined) ?? [],
       ),
     );
-    const served = hasStackFile ? rules : withoutDefaults(rules);
+    const served = "hybrid:nodes" in config ? rules : withoutDefaults(rules);
     policies.splice(0, policies.length, ...served.map(suppressUnknownWarnings));
     for (const name of Object.keys(initial)) Reflect.deleteProperty(initial, name);
     Object.assign(initial, initialSettings(rules, config, stack, features));

@@ -1,13 +1,14 @@
+import { existsSync } from "node:fs";
 import path from "node:path";
 import { isInsideLab, isSimulated } from "../../../config/run/simulatedRun";
 import { projectDirectory } from "../../../base/root";
 import { shellWord } from "../../../base/shell";
 import { newestTalos } from "../../../catalog/talosVersions";
-import { ignoreFolder } from "../files/newFile";
 import { Progress } from "../terminal/progress";
 import { installEtcdutl, installTalosctl } from "./clusterTools";
 import { install } from "./install";
 import { type ToolName, toolOf } from "./recipes";
+import { ignoreFolder } from "../files/newFile";
 
 /** What a run of the program needs. */
 export const engineTools: readonly ToolName[] = ["pulumi", "gateway-api"];
@@ -55,9 +56,10 @@ export async function ensureTools(
   { progress = new Progress({ screen: process.stderr }), talosVersions }: Options = {},
 ): Promise<void> {
   const directory = path.join(projectDirectory(), ".tools");
-  if (names.length > 0) ignoreFolder(directory);
   const installation = { directory, env: process.env, interruption, progress };
+  const isNew = !existsSync(directory);
   for (const name of names) if (!followsTalos(name)) await install(toolOf(name), installation);
+  if (isNew && existsSync(directory)) ignoreFolder(directory);
   putOnPath();
   for (const name of names.filter(followsTalos)) {
     const versions = isSimulated() ? [] : await talosVersions?.();
