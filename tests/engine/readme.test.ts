@@ -42,8 +42,8 @@ it("the README's stack file passes the policy pack", async () => {
 it("the README's line for Pulumi orders nothing for the program of the branch", async () => {
   const project = EngineProject.ofSources({ "index.ts": ofBranch });
   try {
-    project.createStack("dev");
-    project.configure("dev", {}, givenSecrets());
+    project.createStack("main");
+    project.configure("main", {}, givenSecrets());
     const line = readmeBlock("sh", "pulumi up").replace(
       "node_modules/hybrid/policies",
       shellWord(pack),
@@ -66,6 +66,7 @@ it("the README's pull request is refused with the lines that it shows, and leave
     "package.json": "{}",
     "index.js": `module.exports = require(${JSON.stringify(path.join(root, "start.js"))});`,
     "index.ts": ofMain,
+    "Pulumi.main.yaml": "config: {}\n",
     ".gitignore": "node_modules\n.tools\n",
   };
   try {
