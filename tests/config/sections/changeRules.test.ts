@@ -77,10 +77,7 @@ const listedRules = (key: string): readonly string[] =>
   );
 
 it.each([
-  [
-    "home.proxmox.vlanId",
-    "**Refused** ([nodes.md](../runbooks/nodes.md#another-bridge-or-vlan)).",
-  ],
+  ["home.proxmox.vlanId", "**Refused** ([nodes.md](../runbooks/nodes.md#another-bridge-or-vlan))."],
   ["home.proxmox.diskDatastore", "**Refused**: a VM keeps its disks."],
   ["[].serverType", "Node by node."],
   ["vps.extensions", "By `hybrid upgrade`."],
