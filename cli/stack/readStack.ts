@@ -59,14 +59,21 @@ function withDummies(settings: Entries): Entries {
   return JSON.parse(JSON.stringify(settings).replaceAll(encryptedValue, dummySetting)) as Entries;
 }
 
+/** A command reads its stack many times, and writing large settings as YAML is slow. */
+const texts = new WeakMap<ProgramAnswer, Readonly<Record<"stored" | "merged", string>>>();
+
 /** The stack file with the program's settings as its sections. */
 function textWith(file: ParsedStackFile, answer: ProgramAnswer): string {
+  const known = texts.get(answer);
+  if (known?.stored === file.text) return known.merged;
   const settings = withDummies(onlyCluster(answer));
   const { workers, components, failure } = answer;
-  return stackFileYaml({
+  const merged = stackFileYaml({
     ...(file.yaml.document.toJS() as object | null),
     config: { ...file.config, ...programConfig(settings, { workers, components, failure }) },
   });
+  texts.set(answer, { stored: file.text, merged });
+  return merged;
 }
 
 /**

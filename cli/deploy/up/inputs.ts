@@ -2,9 +2,10 @@ import { readdirSync } from "node:fs";
 import path from "node:path";
 import { withFilesBeside } from "../../../config/file/filesBeside";
 import { features } from "../../../platform/features";
+import { programFiles } from "../../backups/state/projectContent";
 import { checksumOf } from "../../base/files/checksum";
 import { tryRead } from "../../base/files/tryRead";
-import { readStack, programOf } from "../../stack/readStack";
+import { readStack } from "../../stack/readStack";
 
 /*
  * A deployment runs the program again. It does what its preview showed if both have the same inputs.
@@ -31,7 +32,7 @@ export function projectInputs(directory: string, stack: string): Inputs {
   const { sections } = readStack(directory, stack, features);
   const names = [
     ...filesBelow(directory),
-    ...(programOf(directory, stack)?.files ?? []).map((file) => path.relative(directory, file)),
+    ...programFiles(directory, stack),
     ...Object.keys(withFilesBeside(directory, sections).texts),
   ];
   return new Map(
