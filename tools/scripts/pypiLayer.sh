@@ -25,7 +25,7 @@ if [[ $1 == without=* ]]; then
   unwanted=${1#without=}
   extra=$(sed -nE 's/.*\[(.+)\].*/\1/p' <<<"$2")
   "${install[@]}" --no-deps "$2"
-  "$prefix/bin/python" -c 'import importlib.metadata as m, sys; print(*m.requires(sys.argv[1]), sep="\n")' "${2%%[[=]*}" |
+  "$prefix/bin/python" -c 'import importlib.metadata as m, sys; print(*m.requires(sys.argv[1]), sep="\n")' "${2%%[^[:alnum:]._-]*}" |
     sed -E "s/extra == ['\"]${extra}['\"]/python_version >= '3'/" |
     grep -Ev "^(${unwanted//,/|})[^a-z0-9_-]" >"$work/requirements.txt"
   set -- --no-warn-conflicts --requirement "$work/requirements.txt" "${@:3}"
