@@ -5,14 +5,11 @@ import type { Flow } from "./flow";
 
 /* Flows that no rendered object states, because the vendors' programs have them built in. */
 
-/** The instances of PostgreSQL, without the pods that serve their archive. */
-const instances = /^databases\/(?!archive$|retention$)/;
-
 /** By kind, the workloads that call the addresses in an object. */
 export const readers: Readonly<Record<string, RegExp>> = {
   ClusterIssuer: /^cert-manager\/cert-manager-webhook-pdns$/,
   ClusterSecretStore: /^external-secrets\/external-secrets$/,
-  ObjectStore: instances,
+  ObjectStore: /^databases\/(?!archive$|retention$)/,
   GitRepository: /source-controller$/,
   Composition: /^tenant-.*\/app$/,
 };
@@ -30,8 +27,7 @@ const revisions = /^(blog|element|litellm|searxng|mcpo)\/.*-server$|^tenant-.*\/
 const ofBoth: readonly Row[] = [
   ["nodes", /cert-manager-webhook$|external-secrets-webhook$|metrics-server$/, 10250],
   ["nodes", /^cnpg-system\/cloudnative-pg$/, 9443],
-  [/^cnpg-system\/cloudnative-pg$/, instances, 8000],
-  [/^cnpg-system\/cloudnative-pg$/, /^tenant-.*\/app$/, 8000],
+  [/^cnpg-system\/cloudnative-pg$/, /^databases\/(?!archive$|retention$)|^tenant-.*\/app$/, 8000],
   [/^cnpg-system\/cloudnative-pg$/, /barman-cloud$/, 9090],
   [postgres, postgres, 5432, 8000],
 ];
