@@ -28,7 +28,8 @@ export const stack = (apiSleeps: boolean): Promise<Program> =>
           hostname: "api.example.org",
           scaleToZero: apiSleeps,
           secrets: { TOKEN: { generate: 16 } },
-          subscribe: [{ type: "order.created", path: "/order" }],
+          // BusyBox's httpd takes a POST request only for a script.
+          subscribe: [{ type: "order.created", path: `${openPath}/order` }],
         }),
         drilled("wiki", {
           hostname: "wiki.example.org",
