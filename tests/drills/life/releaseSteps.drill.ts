@@ -1,8 +1,7 @@
-import path from "node:path";
 import { parse } from "yaml";
 import { type JsonObject, objectAt } from "../../../base/json";
 import { root } from "../../../base/root";
-import { nodeAnnotation } from "../../../platform/backups/components/claims/search";
+import { passphraseFile } from "../../../cli/stack/passphrase";
 import {
   deployFirst,
   type Estate,
@@ -11,6 +10,7 @@ import {
   volumeOf,
   withEstate,
 } from "../grounds/cluster/estate";
+import { createClaim } from "../grounds/cluster/hetznerClaim";
 import { app, up } from "../grounds/cluster/home";
 import { withRelease } from "../grounds/cluster/release";
 import { programOf } from "../grounds/daemons/prerequisites";
@@ -19,7 +19,7 @@ import { checkEnd, requireEnd } from "../harness/hybrid";
 import { type Owner, stack, type Typed } from "../harness/owner";
 import { releaseCommits } from "../harness/releaseSources";
 
-/* The stack has a case for each step of the changelog of 0.9.0. The drill `release-data` has the files and their backups. */
+/* The stack has the three cases with which the changelog of 0.9.0 starts. The drill `release-data` has the files and their backups. */
 
 const allowancesKey = "hybrid:hetznerVolumes";
 const removedRule = "network-comes-first";
@@ -27,7 +27,7 @@ const [firstValue, rotatedValue] = ["value-of-the-first-day", "value-after-the-u
 
 /** Pulumi's own commands need the passphrase. */
 function pulumi(owner: Owner, words: string, input?: string): Promise<Typed> {
-  const PULUMI_CONFIG_PASSPHRASE_FILE = path.join(owner.project, "keys", `${stack}.passphrase`);
+  const PULUMI_CONFIG_PASSPHRASE_FILE = passphraseFile(owner.project, stack);
   return owner.shell(`pulumi ${words} --stack ${stack}`, { PULUMI_CONFIG_PASSPHRASE_FILE }, input);
 }
 
@@ -48,17 +48,6 @@ const podsOfApp = async (owner: Owner): Promise<string> =>
       .map((pod) => [pod.metadata.name, objectAt(pod, "spec")["containers"]]),
   );
 
-/** As Helm or Flux would. The annotation stands in for a pod. */
-function createClaim(owner: Owner, name: string): Promise<Typed> {
-  const claim = {
-    apiVersion: "v1",
-    kind: "PersistentVolumeClaim",
-    metadata: { namespace: "team", name, annotations: { [nodeAnnotation]: "main-vps-0" } },
-    spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "10Gi" } } },
-  };
-  return owner.shell(`${programOf("kubectl")} create -f -`, {}, JSON.stringify(claim));
-}
-
 async function deployRelease(estate: Estate, owner: Owner): Promise<void> {
   const { context } = estate;
   const sections = { apps: [app("feeds", { site: "vps" })] };
@@ -71,7 +60,7 @@ async function deployRelease(estate: Estate, owner: Owner): Promise<void> {
   requireEnd(context, await encryptVariable(owner, firstValue), 0);
   await deployFirst(estate, owner);
   requireEnd(context, await owner.shell(`${programOf("kubectl")} create namespace team`, {}), 0);
-  requireEnd(context, await createClaim(owner, "data"), 0);
+  requireEnd(context, await createClaim(owner, "team", "data"), 0);
   const hasVolume = async (): Promise<boolean> => (await volumeOf(owner, "team")) !== "";
   await context.eventually("the claim has a volume", true, hasVolume);
   context.check("values in clear in the state", await valuesInClear(estate, owner), [firstValue]);
@@ -108,7 +97,7 @@ async function update(estate: Estate, owner: Owner): Promise<JsonObject> {
   context.check("the volume of the claim", await volumeOf(owner, "team"), volume);
   context.check("the pods of the application", await podsOfApp(owner), pods);
   context.check("values in clear in the state", await valuesInClear(estate, owner), []);
-  checkEnd(context, await createClaim(owner, "more"), 1, allowancesKey);
+  checkEnd(context, await createClaim(owner, "team", "more"), 1, allowancesKey);
   const [printed = ""] = /^( *)hybrid:hetznerVolumes:\n(\1 +\S.*\n)+/m.exec(output) ?? [];
   const allowances = objectAt(parse(printed) as JsonObject, allowancesKey);
   context.check("the printed allowances", allowances, { team: { count: 1, totalGiB: 10 } });
@@ -123,7 +112,7 @@ async function allowAndRotate(estate: Estate, owner: Owner, allowances: JsonObje
   requireEnd(context, await encryptVariable(owner, rotatedValue), 0);
   const output = await deploy(estate, owner);
   context.check("the claim is still listed", output.includes("team/data"), false);
-  checkEnd(context, await createClaim(owner, "more"), 1, "exceeded quota");
+  checkEnd(context, await createClaim(owner, "team", "more"), 1, "exceeded quota");
   await context.eventually("the values in the pods", [rotatedValue], async () => {
     const pods = await podsOfApp(owner);
     return [firstValue, rotatedValue].filter((value) => pods.includes(value));

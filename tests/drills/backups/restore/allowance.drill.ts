@@ -1,5 +1,4 @@
 import { labelOf, nameOf, namespaceOf } from "../../../../cli/stack/cluster/objects";
-import { nodeAnnotation } from "../../../../platform/backups/components/claims/search";
 import { objectAt } from "../../../../base/json";
 import {
   allowanceLabel,
@@ -16,27 +15,17 @@ import {
   volumeOf,
   withEstate,
 } from "../../grounds/cluster/estate";
+import { createClaim } from "../../grounds/cluster/hetznerClaim";
 import { app, up } from "../../grounds/cluster/home";
 import { programOf } from "../../grounds/daemons/prerequisites";
 import { backupTools, type Declaration } from "../../harness/declaration";
 import { checkEnd, requireEnd } from "../../harness/hybrid";
-import type { Owner, Typed } from "../../harness/owner";
+import type { Owner } from "../../harness/owner";
 
 /* The volume of `notes` fills its allowance. The claim of `team` loses its allowance. Then both disks are lost. */
 
 const namespaces = ["notes", "team"];
 const teamLine = "team: { count: 1, totalGiB: 10 }";
-
-/** The annotation stands in for a pod. */
-function createClaim(owner: Owner, namespace: string, name: string): Promise<Typed> {
-  const claim = {
-    apiVersion: "v1",
-    kind: "PersistentVolumeClaim",
-    metadata: { namespace, name, annotations: { [nodeAnnotation]: "main-vps-0" } },
-    spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "10Gi" } } },
-  };
-  return owner.shell(`${programOf("kubectl")} create -f -`, {}, JSON.stringify(claim));
-}
 
 const quotasOf = async (owner: Owner): Promise<unknown> =>
   (await objectsOf(owner, "ResourceQuota"))
